@@ -2,7 +2,8 @@
 
 use crate::descriptions::event_description;
 use crate::session::Session;
-use lightcone_core::base::clock::Relation;
+use lightcone_core::base::clock::{self, Relation};
+use lightcone_core::diagram::tooltips::explain_comparison;
 use lightcone_core::exercises::report::event_name;
 use lightcone_core::export::table::TextTable;
 use lightcone_core::spec::ClockLabels;
@@ -39,19 +40,27 @@ pub fn short_description(s: &Session, id: RecordId) -> String {
 
 pub fn has_row(s: &Session, id: RecordId) -> bool {
     let kind = s.run().trace().record(id).kind;
-    match s.clock_labels() {
-        ClockLabels::Own => s.run().own_clock(id).is_some(),
+    match listed_clocks(s) {
+        ClockLabels::Own => s.run().protocol_clock(id).is_some(),
         _ => kind.ticks(),
     }
 }
 
-/// A row with the kind of clock that the diagram shows.
+/// The clocks in the table: those of the diagram, or else the protocol's if it has any.
+pub fn listed_clocks(s: &Session) -> ClockLabels {
+    match s.clock_labels() {
+        ClockLabels::None if s.lab().spec().own_clock.is_some() => ClockLabels::Own,
+        ClockLabels::None | ClockLabels::Both => ClockLabels::Vector,
+        labels => labels,
+    }
+}
+
 pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
     let (run, trace) = (s.run(), s.run().trace());
     let previous = previous_event(trace, id);
     // A lab's clock stands in for the simulator's only if it is meant to equal it.
-    let uses_own = s.clock_labels() == ClockLabels::Own || s.lab().spec().own_clock.is_none();
-    let clocks = match run.own_clock(id).filter(|_| uses_own) {
+    let uses_own = listed_clocks(s) == ClockLabels::Own || s.lab().spec().own_clock.is_none();
+    let clocks = match run.protocol_clock(id).filter(|_| uses_own) {
         _ if s.clock_labels() == ClockLabels::Lamport => {
             [previous.map_or(0, |previous| trace.record(previous).lamport), trace.record(id).lamport].map(|n| vec![n])
         }
@@ -100,4 +109,25 @@ pub fn related_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
         let concurrent = pairs.iter().find(|(.., relation)| *relation == Relation::Concurrent);
         concurrent.or(pairs.iter().find(is_elsewhere)).or(pairs.first()).copied()
     })
+}
+
+/// The vector clocks of two events, and a sentence on how they show the events' relation, or fail to.
+pub fn compare_clocks(s: &Session, a: RecordId, b: RecordId, relation: Relation) -> ([Vec<u32>; 2], String) {
+    let run = s.run();
+    let correct = [a, b].map(|id| run.observer_clock(id).unwrap_or_default());
+    let own = |id| run.own_clock(id).filter(|_| s.lab().spec().own_clock.is_none()).map(|(_, after)| after);
+    let own_clocks = own(a).zip(own(b)).map(<[Vec<u32>; 2]>::from);
+    let owner = if own_clocks.is_some() { "" } else { " These are the simulator's clocks." };
+    let clocks = own_clocks.unwrap_or_else(|| correct.clone());
+    let apparent = clock::compare(&clocks[0], &clocks[1]);
+    let reason = match (apparent == relation, apparent) {
+        (true, Relation::Before | Relation::After) => "No entry of the earlier clock is larger.".into(),
+        (true, Relation::Concurrent) => "Each clock is ahead in some entry.".into(),
+        (true, Relation::Equal) => String::new(),
+        // The clocks of events that do not tick may not show their relation.
+        (false, _) if clocks == correct => explain_comparison(run, a, b).unwrap_or_default(),
+        (false, Relation::Concurrent) => "But these wrong clocks make them look concurrent.".into(),
+        (false, _) => "But these clocks are wrong, and do not show it.".into(),
+    };
+    (clocks, reason + owner)
 }

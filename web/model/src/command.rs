@@ -165,6 +165,8 @@ pub enum SessionCommand {
     ToggleMessageKind(&'static str),
     /// Clears all faults and runs until idle.
     Settle,
+    /// Plays on beyond the end.
+    KeepRunning,
     Speed {
         faster: bool,
     },

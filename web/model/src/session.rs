@@ -12,6 +12,7 @@ mod moments;
 mod playback;
 mod presentation;
 mod program;
+mod question;
 mod state;
 mod story;
 #[cfg(test)]
@@ -26,6 +27,7 @@ pub use debugger::ProcessVariables;
 pub use drawing::{DrawCommand, LanePoint};
 pub use playback::PACES;
 pub use presentation::PresentationPlan;
+pub(crate) use question::OpenQuestion;
 pub use story::{StepEdit, StoryStep};
 pub use view_settings::ViewSettings;
 
@@ -72,6 +74,7 @@ pub struct Session {
     viewport: Viewport,
     detail_level: DetailLevel,
     selection: Selection,
+    question: Option<OpenQuestion>,
     view_state: ViewState,
     framing: Option<framing::FramingState>,
     story: story::Story,
@@ -100,8 +103,9 @@ pub struct Session {
 impl Session {
     /// Opens a scenario at its beginning, playing.
     pub fn new(scenario: Scenario) -> Session {
-        let default_view = diagram::default_view(&scenario);
         let mut run = Run::new(scenario);
+        run.extend_until_settled();
+        let default_view = diagram::default_view(run.scenario());
         // Processes accept requests only after they have booted at time 0.
         run.seek_time(0, u32::MAX);
         let until_us = run.scenario().until_us as f64;
@@ -122,6 +126,7 @@ impl Session {
             viewport: Viewport::new(default_view),
             detail_level: DetailLevel::new(labels),
             selection: Selection::default(),
+            question: None,
             view_state: ViewState::default(),
             framing: None,
             story: story::Story::default(),
@@ -158,6 +163,7 @@ impl Session {
 
     /// Updates derived state after the cursor has moved.
     fn on_cursor_moved(&mut self) {
+        self.hide_future_during_question();
         self.index.update(&self.run);
         self.frame = self.run.frame();
         self.panels.take();
@@ -387,11 +393,6 @@ impl Session {
         self.selection.inspected().or_else(|| self.last_event()).filter(|&id| id < len)
     }
 
-    /// Whether a guide hides this event's clocks.
-    pub fn are_clocks_hidden(&self, id: RecordId) -> bool {
-        self.selection.clocks_hidden_from.is_some_and(|from| id >= from)
-    }
-
     /// The diagram's settings for a canvas of this size.
     pub fn diagram_view(&self, width: f32, height: f32) -> DiagramView {
         let mut view = self.unframed_view(width, height);
@@ -427,8 +428,8 @@ impl Session {
             folded: self.is_summary(),
             hidden: self.detail_level.hidden_kinds.clone(),
             lit: violating_events,
-            ringed: self.selection.highlighted.clone(),
-            veil: self.selection.clocks_hidden_from,
+            ringed: self.selection.highlighted.iter().copied().filter(|id| *id < self.run.trace().len()).collect(),
+            veil: self.clocks_hidden_from(),
             ..DiagramView::whole(width, 0, from, to)
         }
     }
@@ -519,11 +520,6 @@ impl Session {
 
     pub(crate) fn highlighted_events(&self) -> &[RecordId] {
         &self.selection.highlighted
-    }
-
-    /// Clocks are hidden from this event on.
-    pub fn clocks_hidden_from(&self) -> Option<RecordId> {
-        self.selection.clocks_hidden_from
     }
 
     pub fn tree(&self) -> &BranchTree {

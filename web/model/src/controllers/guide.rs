@@ -240,7 +240,7 @@ pub(crate) fn leave(page: &mut Page) {
     page.guide.player = None;
     page.guide.is_loading = false;
     page.guide.animation_goal = None;
-    page.store.change(|s| s.set_guide_highlights(Vec::new(), None));
+    page.store.change(|s| s.leave_guide_step());
 }
 
 pub(crate) fn show_solution(page: &mut Page) -> Result<(), String> {

@@ -1,7 +1,8 @@
 //! Plays a guide and tracks the user's progress.
 
 use super::{GuideResults, GuideSource, StepOutcome};
-use crate::session::Session;
+use crate::screen::RELATION_VIEW;
+use crate::session::{OpenQuestion, Session};
 use crate::view_state::{self, ViewCommand};
 use lightcone_core::engine::Run;
 use lightcone_core::protocol::Lab;
@@ -41,6 +42,7 @@ impl PlaybackTarget {
         session.seek_time(self.at_us as f64);
         if let Some(position) = self.position.filter(|&position| position != session.run().position()) {
             session.seek_event(position.saturating_sub(1));
+            session.approach_during_question(self.at_us);
         }
         if self.select[0].is_some() {
             session.set_selection(self.select);
@@ -105,6 +107,8 @@ pub struct GuidePlayer {
     /// The protocol's explanation of the answer.
     pub explanation: Option<(String, &'static str)>,
     question_events: Vec<RecordId>,
+    /// Where the current step's last `seek` has put the cursor, unless the step has acted since.
+    step_start: Option<PlaybackTarget>,
     expected_scenario: Option<Scenario>,
     /// The program of the current programming task that was last seen running.
     pub(super) running_source: Option<&'static str>,
@@ -134,6 +138,7 @@ impl GuidePlayer {
             correct_answer: None,
             explanation: None,
             question_events: Vec::new(),
+            step_start: None,
             expected_scenario: None,
             running_source: None,
         }
@@ -191,7 +196,7 @@ impl GuidePlayer {
             self.expected_scenario.is_some() && step == self.current_step + 1 && !self.has_deviated(session);
         let last_load_step = (0..=step).rev().find(|&i| self.guide.steps[i].start.is_some()).unwrap_or(0);
         let first = if continues_playback && is_next_step { step } else { last_load_step };
-        session.set_guide_highlights(Vec::new(), None);
+        session.leave_guide_step();
         session.set_selection([None, None]);
         if self.expected_scenario.is_some() && step == self.current_step + 1 {
             self.mark_read();
@@ -199,6 +204,7 @@ impl GuidePlayer {
         (self.current_step, self.is_finished) = (step, false);
         self.highlighted_parts.clear();
         self.lab_panels = Rc::default();
+        self.step_start = None;
         let mut target = None;
         // Only the last position of the earlier steps is visited, so later events stay unknown.
         for i in first..=step {
@@ -217,6 +223,9 @@ impl GuidePlayer {
         }
         simulate_to_event(session, session.highlighted_events().iter().copied().max());
         self.prepare_question(session)?;
+        if let Some(start) = self.step_start.filter(|_| session.question().is_some()) {
+            start.jump(session);
+        }
         self.expected_scenario = Some(session.run().scenario().clone());
         self.running_source = self.open_task_program(session).map(|program| program.source);
         if self.open_saved_attempt(session) {
@@ -234,8 +243,14 @@ impl GuidePlayer {
         self.go_to_step(&mut scratch, step, false)?;
         self.resume_program(session);
         if !self.has_deviated(session) {
-            session.set_guide_highlights(scratch.highlighted_events().to_vec(), scratch.clocks_hidden_from());
+            session.set_guide_highlights(scratch.highlighted_events().to_vec());
             simulate_to_event(session, session.highlighted_events().iter().copied().max());
+            session.set_question(scratch.question().cloned());
+            // A link may have only the time, which the answer shares with the question.
+            if scratch.question().is_some() && session.view_us() == scratch.view_us() {
+                let position = Some(scratch.run().position());
+                PlaybackTarget { at_us: scratch.view_us() as u64, position, select: [None; 2] }.jump(session);
+            }
         }
         Ok(())
     }
@@ -248,6 +263,9 @@ impl GuidePlayer {
         target: Option<PlaybackTarget>,
         is_current_step: bool,
     ) -> Result<Option<PlaybackTarget>, String> {
+        if matches!(command, StepCommand::Load(_) | StepCommand::Act(_) | StepCommand::Play(_)) {
+            self.step_start = None;
+        }
         s.as_guide(|s| self.apply_command(s, command, target, is_current_step))
     }
 
@@ -277,6 +295,7 @@ impl GuidePlayer {
                 let destination = PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))?;
                 if is_current_step {
                     destination.jump(s);
+                    self.step_start = Some(destination);
                     return Ok(None);
                 }
                 return Ok(Some(destination));
@@ -303,7 +322,7 @@ impl GuidePlayer {
             StepCommand::Ring(events) => {
                 let completed_run = simulate_to_end(s.run());
                 let ringed = events.iter().map(|e| e.require(&completed_run)).collect::<Result<_, _>>()?;
-                s.set_guide_highlights(ringed, s.clocks_hidden_from());
+                s.set_guide_highlights(ringed);
             }
             StepCommand::Choose(a, b) => {
                 let completed_run = simulate_to_end(s.run());
@@ -336,8 +355,16 @@ impl GuidePlayer {
         if !matches!(question.query, Query::Relation(..) | Query::Order(_)) {
             self.explanation = self.question_events.first().and_then(|&id| completed_run.rule_for_event(id));
         }
-        if question.query.is_clock() && !self.progress[self.current_step].status.is_resolved() {
-            s.set_guide_highlights(s.highlighted_events().to_vec(), self.question_events.first().copied());
+        if !self.progress[self.current_step].status.is_resolved() {
+            let trace = completed_run.trace();
+            let circled = s.highlighted_events().iter().filter(|id| **id < trace.len());
+            let points_at_explanation =
+                self.highlighted_parts.contains(&"inspect") || self.lab_panels.iter().any(|view| view == RELATION_VIEW);
+            s.set_question(Some(OpenQuestion {
+                clocks_hidden_from: self.question_events.first().copied().filter(|_| question.query.is_clock()),
+                hides_explanations: matches!(question.query, Query::Relation(..)) || !points_at_explanation,
+                circled: circled.map(|id| (*id, *trace.record(*id))).collect(),
+            }));
         }
         Ok(())
     }
@@ -386,9 +413,10 @@ impl GuidePlayer {
         Ok(target.and_then(|target| target.play_or_jump(s, animate)))
     }
 
-    /// Shows the clocks again and plays to the events in question.
+    /// Shows what the question hid, and plays to the events in question.
     fn reveal_answer(&self, s: &mut Session, animate: bool) -> Option<PlaybackTarget> {
-        s.set_guide_highlights(s.highlighted_events().to_vec(), None);
+        s.set_question(None);
+        simulate_to_event(s, s.highlighted_events().iter().copied().max());
         let completed_run = simulate_to_end(s.run());
         let select = [self.question_events.first().copied(), self.question_events.get(1).copied()];
         let last = self.question_events.iter().copied().max()?;

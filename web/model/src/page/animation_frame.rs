@@ -128,6 +128,7 @@ impl Page {
         let session = &*self.store.read();
         let view = presentation::adapt_view(self, session.diagram_view((w / zoom) as f32, (h / zoom) as f32));
         let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
+        session.ring_upcoming_events(&mut scene, &view);
         branches::paint_compared_run(self, session, &mut scene, &view);
         if !session.is_playing() {
             self.canvases.invalidate_diagram();

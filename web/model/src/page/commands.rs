@@ -91,8 +91,8 @@ impl Page {
     }
 
     fn handle_session_command(&mut self, command: SessionCommand) {
-        use SessionCommand::{CompareWith, Hover, Select, Settle, TogglePlay};
-        if command == TogglePlay {
+        use SessionCommand::{CompareWith, Hover, KeepRunning, Select, Settle, TogglePlay};
+        if matches!(command, TogglePlay | KeepRunning) {
             self.throttle.restart_clock();
         }
         if moves_cursor(command) {
@@ -101,7 +101,7 @@ impl Page {
         if moves_cursor(command) || matches!(command, TogglePlay | Settle) {
             self.store.change(Session::pause_load_test);
         }
-        if command == Settle {
+        if matches!(command, Settle | KeepRunning) {
             // The notice's undo button would now undo the wrong step.
             self.notices.dismiss();
         }

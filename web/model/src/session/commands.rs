@@ -34,6 +34,7 @@ impl Session {
             SessionCommand::SetAxis(axis) => self.set_axis(axis),
             SessionCommand::ToggleMessageKind(kind) => self.toggle_hidden(kind),
             SessionCommand::Settle => self.settle(),
+            SessionCommand::KeepRunning => self.keep_running(),
             SessionCommand::Speed { faster } => self.playback.change_pace(faster),
             SessionCommand::SetPace(pace) => self.playback.pace = pace,
         }
@@ -72,9 +73,14 @@ impl Session {
         self.selection.selected = events;
     }
 
-    /// Highlights events for a guide, and hides clocks starting at `clocks_hidden_from`.
-    pub(crate) fn set_guide_highlights(&mut self, events: Vec<RecordId>, clocks_hidden_from: Option<RecordId>) {
-        (self.selection.highlighted, self.selection.clocks_hidden_from) = (events, clocks_hidden_from);
+    pub(crate) fn set_guide_highlights(&mut self, events: Vec<RecordId>) {
+        self.selection.highlighted = events;
+    }
+
+    /// Removes a guide's circles, and shows what its question hides.
+    pub(crate) fn leave_guide_step(&mut self) {
+        self.selection.highlighted.clear();
+        self.question = None;
     }
 
     pub(crate) fn set_clock_labels(&mut self, labels: ClockLabels) {

@@ -1,43 +1,14 @@
 //! What happens after the user has acted: the run goes on until the consequences are over.
 
 use super::Session;
-use lightcone_core::diagram::DiagramIndex;
+use lightcone_core::diagram::played_out_us;
 use lightcone_core::engine::Run;
-use lightcone_core::spec::{LinkChange, Value};
-use lightcone_core::trace::{Action, RecordId, RecordKind};
-use std::collections::BTreeSet;
+use lightcone_core::spec::{LinkChange, TIME_US_MAX};
+use lightcone_core::trace::Action;
+use lightcone_core::trace::frame::Status;
 
-/// Records that are simulated in advance to find the end of the consequences.
+/// Records that are simulated at once to reach an action.
 const LOOKAHEAD_RECORDS_MAX: u32 = 5_000;
-/// A run that never calms down, such as a minority that keeps holding elections, ends after this many timeouts.
-const TIMEOUTS_MAX: u64 = 3;
-/// How many messages in a row are followed beyond that.
-const ROUNDS_MAX: usize = 40;
-
-/// The longest timer that is running, or the upper end of the range from which such timers are drawn.
-fn longest_timeout_us(run: &Run) -> u64 {
-    let (spec, frame) = (run.scenario().lab.spec(), run.frame());
-    let timers = frame.processes.iter().flat_map(|process| &process.timers);
-    let ranges =
-        spec.setup.iter().filter_map(|param| match run.scenario().setup.fields.value(spec.setup, param.name) {
-            Value::Range(_, high_us) => Some(high_us),
-            _ => None,
-        });
-    timers.map(|timer| timer.due_us.saturating_sub(timer.armed_us)).chain(ranges).max().unwrap_or(0)
-}
-
-/// When the last event from `first` on happens that is not routine. With timers, repeating an event is routine too: an
-/// isolated server tries for ever.
-fn last_news_us(run: &Run, index: &DiagramIndex, first: RecordId, has_timers: bool) -> Option<u64> {
-    let mut seen = BTreeSet::new();
-    let is_news = |id: &RecordId| {
-        let record = run.trace().record(*id);
-        let is_retry = matches!(record.kind, RecordKind::Link | RecordKind::Drop | RecordKind::Timeout);
-        let is_routine = is_retry || index.is_routine(*id) || index.is_bookkeeping(run.trace(), *id);
-        !is_routine && (!has_timers || seen.insert((record.node, record.kind.name(), run.label(*id))))
-    };
-    (first..run.position()).filter(is_news).max().map(|id| run.trace().record(id).at_us)
-}
 
 impl Session {
     /// Plays on after the user's action. Returns a sentence about its first effect, if it changed a known future.
@@ -48,32 +19,40 @@ impl Session {
         effect.map(|effect| effect.description)
     }
 
-    /// Extends the run to at least one timeout after `from_us`, and until only routine traffic is left.
+    /// Extends the run until everything up to `from_us` has played out.
     fn extend_past_consequences(&mut self, from_us: u64) {
-        let (mut run, mut index) = (self.run.fork(), self.index.clone());
-        if !run.seek_time(from_us, LOOKAHEAD_RECORDS_MAX) {
-            return;
+        let mut run = self.run.fork();
+        if run.seek_time(from_us, LOOKAHEAD_RECORDS_MAX) {
+            // An action without consequences needs some time after it, to show that there are none.
+            let earliest_us = from_us + self.running_timeouts_us().min().unwrap_or(0);
+            self.extend_to(played_out_us(&run, &self.index, from_us).max(earliest_us));
         }
-        let (first, timeout_us) = (run.position(), longest_timeout_us(&run));
-        let (mut end_us, mut horizon_us) = (from_us + timeout_us, from_us + timeout_us);
-        for _ in 0..ROUNDS_MAX {
-            let budget = (first + LOOKAHEAD_RECORDS_MAX).saturating_sub(run.position());
-            let is_complete = run.seek_time(horizon_us, budget) && run.interruption().is_none();
-            index.update(&run);
-            let last_us = last_news_us(&run, &index, first, timeout_us > 0);
-            let arrival_us = super::last_significant_arrival_us(&run.frame(), &index).unwrap_or(0);
-            end_us = end_us.max(last_us.unwrap_or(0));
-            let quiet_us = last_us.unwrap_or(from_us) + timeout_us.max(longest_timeout_us(&run));
-            let limit_us = from_us + TIMEOUTS_MAX * timeout_us.max(longest_timeout_us(&run));
-            let next_us =
-                if timeout_us == 0 { quiet_us.max(arrival_us) } else { quiet_us.max(arrival_us).min(limit_us) };
-            if !is_complete || next_us <= horizon_us {
-                break;
-            }
-            horizon_us = next_us;
-        }
-        self.run.extend(end_us.div_ceil(1_000) * 1_000);
+    }
+
+    fn extend_to(&mut self, end_us: u64) {
+        self.run.extend(end_us.next_multiple_of(1_000).min(TIME_US_MAX));
         self.tree.update_current(self.run.scenario(), self.run.trace().len());
+    }
+
+    /// The lengths of the timers that can expire.
+    fn running_timeouts_us(&self) -> impl Iterator<Item = u64> {
+        let running = self.frame.processes.iter().filter(|process| process.status == Status::Up);
+        running.flat_map(|process| &process.timers).map(|timer| timer.due_us.saturating_sub(timer.armed_us))
+    }
+
+    /// Whether the run has ended although more would happen.
+    pub fn can_keep_running(&self) -> bool {
+        self.is_at_end() && !self.is_playing() && self.run.has_pending_events()
+    }
+
+    /// Plays on until the run has played out, and for at least its longest timeout.
+    pub(super) fn keep_running(&mut self) {
+        let now_us = self.playback.view_us as u64;
+        self.push_undo_step("keep running".into());
+        let duration_us = self.running_timeouts_us().max().unwrap_or(self.lab().spec().diagram.span_us);
+        self.extend_to(now_us + duration_us);
+        self.viewport.follows_cursor = true;
+        self.play_consequences();
     }
 
     /// Whether a change of the network would come too late to have an effect.

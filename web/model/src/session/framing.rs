@@ -84,6 +84,7 @@ impl Session {
         }
         let run = self.simulated_to_end();
         let index = run.as_ref().map(DiagramIndex::of);
+        let logical_end = index.as_ref().map(|index| index.end(Axis::Logical, self.end_us()));
         if self.needs_story() {
             self.index.update(&self.run);
             self.update_story(run.as_ref().zip(index.as_ref()));
@@ -98,6 +99,7 @@ impl Session {
         });
         let is_unzoomed = self.viewport.window == self.default_window() || self.viewport.has_natural_span();
         self.viewport.set_framing(framing.as_ref());
+        self.viewport.logical_end = logical_end;
         self.framing = Some(FramingState {
             key: self.framing_key(),
             framing,

@@ -3,7 +3,8 @@
 use super::WINDOW_SPAN_MIN;
 use super::framing::initial_axis;
 use lightcone_core::diagram::{
-    Axis, AxisScale, DefaultView, FIT_TOLERANCE, Framing, LINK_LAYER, message_kind_of_record, range_with_margins,
+    Axis, AxisScale, DefaultView, FIT_TOLERANCE, Framing, LINK_LAYER, LOGICAL_STEP, message_kind_of_record,
+    range_with_margins,
 };
 use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
@@ -23,6 +24,9 @@ const CURSOR_FRACTION_MAX: f64 = 0.86;
 const WINDOW_UNITS_MIN: f64 = 5.0;
 const WINDOW_UNITS_MAX: f64 = 30.0;
 
+/// Steps of the logical axis in the default window of a run that is too long to fit.
+const WINDOW_STEPS: f64 = 100.0;
+
 pub(super) struct Viewport {
     pub axis: Axis,
     /// Left and right edge.
@@ -36,6 +40,8 @@ pub(super) struct Viewport {
     pub default_view: DefaultView,
     /// Whether the story axis returns when the comparison ends.
     pub returns_to_story: bool,
+    /// The end of the logical axis, if the run has been simulated in advance.
+    pub logical_end: Option<f64>,
     /// The spacing of the story axis, and the length of the axis for which it was made.
     fitted: Option<(Rc<AxisScale>, f64)>,
 }
@@ -50,6 +56,7 @@ impl Viewport {
             width_px: DEFAULT_WIDTH_PX,
             default_view,
             returns_to_story: false,
+            logical_end: None,
             fitted: None,
         }
     }
@@ -130,7 +137,8 @@ impl Viewport {
                     * self.default_view.unit;
                 self.default_view.length.filter(|&length| length <= units * FIT_TOLERANCE).unwrap_or(units)
             }
-            _ => until_us.clamp(WINDOW_SPAN_MIN, span_max_us),
+            (Axis::Logical, _) => self.logical_end.unwrap_or(WINDOW_STEPS * LOGICAL_STEP),
+            (Axis::Time, _) => until_us.clamp(WINDOW_SPAN_MIN, span_max_us),
         })
     }
 
@@ -163,6 +171,7 @@ impl Viewport {
         let fraction = self.fraction_of_px(self.px(self.clamped(now)));
         let shows_end = match self.scale() {
             Some(scale) => self.window.1 >= scale.range().1,
+            None if self.axis == Axis::Logical => self.logical_end.is_some_and(|end| now.max(end) <= self.window.1),
             None => self.axis == Axis::Time && now <= until_us && until_us <= self.window.1,
         };
         if fraction > CURSOR_FRACTION_MAX && !shows_end {
@@ -209,8 +218,6 @@ pub(super) struct Selection {
     pub selected: [Option<RecordId>; 2],
     /// Events that a guide highlights.
     pub highlighted: Vec<RecordId>,
-    /// Clocks are hidden from this event on, because a guide asks for them.
-    pub clocks_hidden_from: Option<RecordId>,
 }
 
 impl Selection {

@@ -401,7 +401,7 @@ impl Session {
 
     /// Explains an event, unless that would give away the answer to a guide's question.
     pub fn explanation(&self, id: RecordId) -> Option<Explanation> {
-        if id >= self.run.trace().len() || self.are_clocks_hidden(id) {
+        if id >= self.run.trace().len() || self.are_clocks_hidden(id) || self.hides_explanations() {
             return None;
         }
         // Searching the past for every passing event would slow down playback.
@@ -436,7 +436,7 @@ impl Session {
         self.view_state.explanation.pinned = None;
         let event = event.filter(|id| *id < self.run.trace().len());
         // A drawing is edited as a whole, and a question must not lose its moment.
-        if let Some(id) = event.filter(|_| !self.is_drawing() && self.clocks_hidden_from().is_none()) {
+        if let Some(id) = event.filter(|_| !self.is_drawing() && self.question.is_none()) {
             let (window, is_visible) = (self.viewport.window, self.viewport.contains(axis_position(self, id)));
             self.seek_event(id);
             if is_visible {
@@ -676,6 +676,9 @@ impl Session {
                 self.keep_cursor_in_view();
             }
             Some(scale) => self.viewport.window = scale.range(),
+            None if self.viewport.axis == Axis::Logical && self.viewport.logical_end.is_some() => {
+                self.viewport.window = self.default_window();
+            }
             None => self.viewport.window = (-0.02 * end, (1.03 * end).max(WINDOW_SPAN_MIN)),
         }
     }

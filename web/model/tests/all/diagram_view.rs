@@ -186,3 +186,24 @@ fn invalid_parts_of_a_link_are_reported_and_ignored() {
     assert_eq!(tab.scene().orientation, Orientation::Down);
     assert!(address(&mut tab).contains("&o=3,1,2"));
 }
+
+#[test]
+fn a_link_with_the_logical_axis_fills_the_width() {
+    for link in ["#lab=vector-clocks&a=order", "#lab=raft-lock&a=order&w=default", "#lab=mesi&a=logical&t=0"] {
+        let mut tab = Tab::open(link);
+        tab.go_to_end();
+        let session = tab.session();
+        let (start, end) = (session.fraction_of_time(0.0), session.cursor_fraction());
+        assert!((0.0..0.2).contains(&start) && (0.8..=1.0).contains(&end), "{link}: from {start} to {end}");
+    }
+}
+
+#[test]
+fn the_help_has_every_symbol_of_the_legend() {
+    for lab in lightcone_core::labs::native_lab_ids() {
+        let tab = Tab::at_end(lab, "intro");
+        let help = lightcone_core::diagram::legend::LegendSymbol::all(tab.session().index());
+        assert!(!tab.scene().legend.is_empty());
+        assert!(tab.scene().legend.iter().all(|entry| help.contains(entry)), "{lab}");
+    }
+}

@@ -53,6 +53,12 @@ fn complete_guide(name: &str) -> Vec<String> {
         assert!(player(&tab).lab_panels.iter().all(|view| shown.iter().any(|(_, title)| title == view)), "{context}");
         let answer = player(&tab).correct_answer.clone();
         if let Some(answer) = answer {
+            assert_eq!(
+                tab.session().run().trace().len(),
+                tab.session().run().position(),
+                "{context}: shows the future"
+            );
+            assert!(tab.session().hides_explanations(), "{context}");
             tab.run(Command::Guide(GuideCommand::Answer(answer.correct_input())));
             assert_eq!(player(&tab).progress[step].status, AnswerStatus::Right, "{context}");
             answers.push(answer.text());
@@ -116,6 +122,7 @@ fn a_guide_circles_events_until_it_is_closed() {
         accents.any(|item| matches!(item.shape, Shape::Ring { at, .. } if Some(at) == scene.position_of(7)))
     };
     let mut tab = Tab::open("#guide=vector-clocks.3");
+    tab.go_to_end();
     assert!(is_circled(&tab));
     tab.run(Command::Guide(GuideCommand::Leave));
     assert!(!is_circled(&tab));

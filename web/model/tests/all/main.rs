@@ -5,6 +5,7 @@ mod helpers;
 mod tab;
 
 mod branches;
+mod clocks;
 mod devices;
 mod diagram_actions;
 mod diagram_view;
@@ -22,8 +23,10 @@ mod network_faults;
 mod ordering;
 mod persistence;
 mod playback;
+mod playing_out;
 mod presenting;
 mod programs;
+mod questions;
 mod released;
 mod screen_layout;
 mod sharing;

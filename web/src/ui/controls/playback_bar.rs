@@ -36,6 +36,9 @@ pub(crate) fn PlaybackBar(Props { model, shows_steps, on_command }: &Props) -> H
             </button>
             <button class="quiet forward" onclick={on_command.reform(|_| Command::Session(SessionCommand::SeekStep { forward: true }))} aria-label="Next step" title="Next step (Page Down)">{ icon("M15 5v10M5 5.5l6.5 4.5L5 14.5z") }</button>
             <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
+            if s.can_keep_running() {
+                <button class="keep-running" onclick={on_command.reform(|_| Command::Session(SessionCommand::KeepRunning))} title="Let more time pass">{ "Keep running" }</button>
+            }
             <b class="now">{ format!("{now} ms") }</b>
             { speed_menu(&s, on_command) }
             if s.tree().branches().len() > 1 { <BranchMenu model={model.clone()} {on_command} /> }

@@ -36,7 +36,7 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let record = run.trace().record(hitbox.id);
     let (x, y) = scene.position_of(hitbox.id).unwrap_or(hitbox.at);
     let shares_mark = |id| scene.position_of(id) == Some((x, y));
-    let step = s.step_text_at(&shares_mark).filter(|_| !props.for_compared_run && s.clocks_hidden_from().is_none());
+    let step = s.step_text_at(&shares_mark).filter(|_| !props.for_compared_run && !s.hides_explanations());
     let opens_left = x + OFFSET_PX + WIDTH_MAX_PX > scene.width;
     let left = if opens_left { (x - OFFSET_PX).max(WIDTH_MAX_PX + 4.0) } else { x + OFFSET_PX };
     let side = if y > scene.height * 0.55 { "above" } else { "below" };

@@ -1,10 +1,12 @@
 //! The views of clocks: each event's clock before and after, and the comparison of two clocks.
 
 use crate::ui::controls::{ControlProps, select_command, use_scroll_to_current_row};
-use lightcone_core::base::clock::{self, Relation};
-use lightcone_core::diagram::tooltips::explain_comparison;
+use lightcone_core::base::clock::Relation;
+use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordId;
-use lightcone_model::clock_table::{clock_row, has_row, related_events, short_description, short_name};
+use lightcone_model::clock_table::{
+    clock_row, compare_clocks, has_row, listed_clocks, related_events, short_description, short_name,
+};
 use lightcone_model::descriptions::event_description;
 use std::cmp::Ordering;
 use yew::prelude::*;
@@ -42,7 +44,10 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
             </tr>
         }
     };
+    // Where vector clocks are the lab's subject, there are no others to mistake them for.
+    let title = s.index().clock_title(listed_clocks(&s)).filter(|_| s.lab().spec().clocks != ClockLabels::Vector);
     html! {
+        <>
         <div class="pane-body scroll" tabindex="0" role="group" aria-label="Clocks before and after" ref={area}>
             if ids.is_empty() {
                 <p class="empty">{ "No clock has ticked yet." }</p>
@@ -57,6 +62,8 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
                 </div>
             }
         </div>
+        if let Some(title) = title { <p class="conclusion">{ title }{ "." }</p> }
+        </>
     }
 }
 
@@ -80,10 +87,10 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
     let Some((a, b, relation)) = related_events(&s) else {
         return placeholder("Once two events have happened, their clocks are compared here.");
     };
-    if s.are_clocks_hidden(a.max(b)) || (s.clocks_hidden_from().is_some() && s.selected()[1].is_none()) {
+    if s.are_clocks_hidden(a.max(b)) || s.hides_explanations() {
         return placeholder("Hidden until you answer.");
     }
-    let [first, second] = [a, b].map(|id| s.run().observer_clock(id).unwrap_or_default());
+    let ([first, second], reason) = compare_clocks(&s, a, b, relation);
     let name = |id: RecordId, letter: &str| short_name(&s, id).unwrap_or_else(|| letter.into());
     let (name_a, name_b) = (name(a, "a"), name(b, "b"));
     let row = |(process, (left, right)): (&String, (&u32, &u32))| {
@@ -92,15 +99,12 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
         let symbol = ["<", "=", ">"][(order as i8 + 1) as usize];
         html! { <tr><th scope="row">{ format!("{process} entry") }</th>{ entry(left, order == Ordering::Greater) }<td>{ symbol }</td>{ entry(right, order == Ordering::Less) }</tr> }
     };
-    let (verdict, reason) = match relation {
-        Relation::Before => (format!("{name_a} happened before {name_b}"), "No entry of the earlier clock is larger."),
-        Relation::After => (format!("{name_b} happened before {name_a}"), "No entry of the earlier clock is larger."),
-        Relation::Concurrent => (format!("{name_a} and {name_b} are concurrent"), "Each clock is ahead in some entry."),
-        Relation::Equal => (format!("{name_a} and {name_b} are the same event"), ""),
+    let verdict = match relation {
+        Relation::Before => format!("{name_a} happened before {name_b}"),
+        Relation::After => format!("{name_b} happened before {name_a}"),
+        Relation::Concurrent => format!("{name_a} and {name_b} are concurrent"),
+        Relation::Equal => format!("{name_a} and {name_b} are the same event"),
     };
-    // The clocks of events that do not tick may not show their relation.
-    let is_shown_by_clocks = clock::compare(&first, &second) == relation;
-    let reason = if is_shown_by_clocks { reason.into() } else { explain_comparison(s.run(), a, b).unwrap_or_default() };
     let heading = |id: RecordId, name: &str| html! { <th scope="col"><b>{ name }</b><small title={event_description(&s, id)}>{ short_description(&s, id) }</small></th> };
     html! { <>
         <div class="pane-body scroll with-rows" tabindex="0" role="group" aria-label="Entries of the two clocks">

@@ -25,6 +25,8 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.on_command);
     let content = html! { <>
         if props.is_hidden {
+        } else if s.hides_explanations() {
+            <p class="note">{ "Hidden until you answer." }</p>
         } else if let Some((a, b, relation)) = s.selected_relation().filter(|_| hovered_event(&s).is_none()) {
             { render_relation(&s, a, b, relation) }
             if props.is_expanded { { render_comparison_details(&s, a, b, relation, on_command) } }
@@ -33,7 +35,8 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
         } else {
             <p class="note">{ "Nothing has happened yet." }</p>
         }
-        if s.selected() == [None, None] {
+        if s.hides_explanations() {
+        } else if s.selected() == [None, None] {
             <p class="note hint">{ "Click any event to have it explained." }</p>
         } else if s.selected()[1].is_none() {
             <p class="note hint">{ if platform::matches_media("(pointer: coarse)") { "Press and hold another event to compare." } else { "Shift-click another event to compare." } }</p>
@@ -51,7 +54,7 @@ pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
         (true, ..) => String::new(),
         _ if let Some(explanation) = s.pinned_explanation() => explanation.sentence.clone(),
         (_, [Some(a), Some(b)], _) => {
-            let relation_text = match s.selected_relation() {
+            let relation_text = match s.selected_relation().filter(|_| !s.hides_explanations()) {
                 Some((_, _, Relation::Before)) => "happened before",
                 Some((_, _, Relation::After)) => "happened after",
                 Some((_, _, Relation::Concurrent)) => "is concurrent with",

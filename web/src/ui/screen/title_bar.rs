@@ -38,7 +38,8 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
     };
     let is_embedded = props.mode.is_embedded();
     let is_searching = has_menus && (props.is_search_open || s.view_state().search_state.is_some());
-    let has_clock_menu = s.lab().spec().clocks != ClockLabels::None && !platform::is_narrow_screen();
+    let has_clocks = s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
+    let has_clock_menu = has_clocks && !platform::is_narrow_screen();
     html! {
         <div class="title-bar">
             <h2 class={classes!((!is_embedded).then_some("sr"))}>{ s.title() }</h2>

@@ -14,17 +14,21 @@ use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
-    let own = s.lab().spec().own_clock.map(|name| (ClockLabels::Own, name));
+    let own = s.lab().spec().own_clock.map(|_| (ClockLabels::Own, "Protocol's"));
     let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "Vector"), (ClockLabels::Both, "Both")];
     let choice = |(labels, name): (ClockLabels, &str)| {
         menu_choice(
-            &capitalised(name),
+            name,
             labels == s.clock_labels(),
             Command::Session(SessionCommand::SetClockLabels(labels)),
             on_command,
         )
     };
-    [(ClockLabels::None, "None")].into_iter().chain(own).chain(stamps).map(choice).collect()
+    html! { <>
+        { for [(ClockLabels::None, "None")].into_iter().chain(own).map(choice) }
+        if own.is_some() { <h3>{ "Computed by the simulator" }</h3> }
+        { for stamps.map(choice) }
+    </> }
 }
 
 pub(super) fn clock_menu(s: &Session, on_command: &Callback<Command>) -> Html {

@@ -100,7 +100,7 @@ impl RandomWalker {
             }
             GuideCommand::Leave => {
                 (self.player, self.target) = (None, None);
-                s.set_guide_highlights(Vec::new(), None);
+                s.leave_guide_step();
                 return;
             }
             _ => player.current_step,

@@ -13,6 +13,8 @@ use yew::prelude::*;
 /// In SVG units, which are pixels in the left pane of a large window.
 const WIDTH: f32 = 380.0;
 const HEIGHT: f32 = 220.0;
+/// Two nodes stand side by side. Empty room above and below would only make them smaller.
+const ROW_HEIGHT: f32 = 120.0;
 /// Half the height of a node on a circle and on a grid.
 const NODE_HALF_HEIGHT: f32 = 15.0;
 const GRID_NODE_RADIUS: f32 = 20.0;
@@ -46,7 +48,9 @@ pub(super) fn render_graph(
     if nodes.is_empty() {
         return html! {};
     }
-    let (boxes, height) = (lay_out_nodes(nodes), HEIGHT);
+    let is_one_row = nodes.len() <= 2 && nodes.iter().all(|node| node.at.is_none());
+    let height = if is_one_row { ROW_HEIGHT } else { HEIGHT };
+    let boxes = lay_out_nodes(nodes, height);
     let arrow = |(i, e): (usize, &GraphEdge)| {
         let nth = edges[..i].iter().filter(|o| (o.from, o.to) == (e.from, e.to)).count();
         draw_edge(e, boxes[usize::from(e.from)], boxes[usize::from(e.to)], nth)
@@ -70,7 +74,7 @@ pub(super) fn render_graph(
     }
 }
 
-fn lay_out_nodes(nodes: &[GraphNode]) -> Vec<NodeBox> {
+fn lay_out_nodes(nodes: &[GraphNode], height: f32) -> Vec<NodeBox> {
     let grid: Vec<(u8, u8)> = nodes.iter().filter_map(|node| node.at).collect();
     let is_on_grid = grid.len() == nodes.len();
     let radius = if is_on_grid { GRID_NODE_RADIUS } else { NODE_HALF_HEIGHT };
@@ -82,19 +86,19 @@ fn lay_out_nodes(nodes: &[GraphNode]) -> Vec<NodeBox> {
         };
         let (last_column, last_row) = (grid.iter().map(|at| at.0).max(), grid.iter().map(|at| at.1).max());
         let centre = |&(column, row): &(u8, u8)| {
-            (spread(column, last_column, WIDTH, GRID_MARGIN.0), spread(row, last_row, HEIGHT, GRID_MARGIN.1))
+            (spread(column, last_column, WIDTH, GRID_MARGIN.0), spread(row, last_row, height, GRID_MARGIN.1))
         };
         grid.iter().map(centre).collect()
     } else {
         let widest = nodes.iter().map(|node| half(node).0).fold(radius, f32::max);
-        let radii = ((WIDTH / 2.0 - widest - 4.0).min(130.0), HEIGHT / 2.0 - radius - LABEL_FONT_SIZE - 6.0);
-        points_on_ellipse(nodes.len(), (WIDTH / 2.0, HEIGHT / 2.0), radii)
+        let radii = ((WIDTH / 2.0 - widest - 4.0).min(130.0), height / 2.0 - radius - LABEL_FONT_SIZE - 6.0);
+        points_on_ellipse(nodes.len(), (WIDTH / 2.0, height / 2.0), radii)
     };
     let node_box = |(node, centre): (&GraphNode, Point)| NodeBox {
         centre,
         half_size: half(node),
         is_on_grid,
-        is_in_lower_half: is_on_grid && centre.1 > HEIGHT / 2.0,
+        is_in_lower_half: is_on_grid && centre.1 > height / 2.0,
     };
     nodes.iter().zip(centres).map(node_box).collect()
 }

@@ -1,0 +1,38 @@
+//! Which clocks the screen shows, and what it calls them.
+
+use crate::helpers::{assert_contains, view_table};
+use crate::questions::draws_text;
+use crate::tab::Tab;
+use lightcone_core::spec::ClockLabels;
+use lightcone_model::clock_table::clock_table;
+use lightcone_model::command::{Command, SessionCommand};
+
+#[test]
+fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {
+    let mut tab = Tab::at_end("causal-kv", "session");
+    assert_contains(&view_table(&tab, "Stores").rows[0].join(" "), "(1,1,0)");
+    let changes_of = |process: &str| -> Vec<String> {
+        let rows = clock_table(&tab.session()).rows.into_iter();
+        rows.filter(|row| row[1].starts_with(process) && row[2] != row[3]).map(|row| row[2..].join(" ")).collect()
+    };
+    for process in ["node3", "client1"] {
+        assert_eq!(changes_of(process), ["(0, 0, 0) (1, 0, 0)", "(1, 0, 0) (1, 1, 0)"], "{process}");
+    }
+    tab.run(Command::Session(SessionCommand::SetClockLabels(ClockLabels::Own)));
+    assert!(draws_text(&tab, "(1,1,0)"));
+}
+
+#[test]
+fn the_note_says_whose_clocks_are_drawn() {
+    for lab in ["causal-kv", "causal-multicast", "total-order"] {
+        let mut tab = Tab::at_end(lab, "intro");
+        for (labels, title) in [
+            (ClockLabels::Own, "The protocol's clocks."),
+            (ClockLabels::Vector, "The simulator's vector clocks."),
+            (ClockLabels::Lamport, "The simulator's Lamport clocks."),
+        ] {
+            tab.run(Command::Session(SessionCommand::SetClockLabels(labels)));
+            assert_contains(&tab.scene().note.text(), title);
+        }
+    }
+}
