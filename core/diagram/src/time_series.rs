@@ -3,7 +3,6 @@
 use lightcone_engine::Run;
 use lightcone_spec::{Aggregation, Sample, Series};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Identifies an application message.
@@ -86,10 +85,10 @@ impl BucketSamples {
         let on_disk = run.scenario().lab.spec().buffers_on_disk;
         let mut start_times: BTreeMap<MessageKey, u64> = BTreeMap::new();
         let mut delivered: BTreeSet<(NodeId, MessageKey)> = BTreeSet::new();
-        let mut received_at: BTreeMap<(NodeId, MessageKey), u64> = BTreeMap::new();
-        let mut waiting = vec![0u64; run.names().len()];
-        let mut longest_queue = 0;
-        for id in 0..position.min(run.trace().len()) {
+        // Each process's hold-back queue, with the arrival times. Its own multicast has none.
+        let mut queues: Vec<BTreeMap<MessageKey, Option<u64>>> = vec![BTreeMap::new(); run.names().len()];
+        let (mut longest_queue, end) = (0, position.min(run.trace().len()));
+        for id in 0..end {
             let record = run.trace().record(id);
             let (node, at_us, b) = (record.node, record.at_us, bucket_at(record.at_us, end_us));
             let message = run.application_message(id).map(|(origin, sequence)| MessageKey { origin, sequence });
@@ -99,14 +98,15 @@ impl BucketSamples {
                     s.sent[b] += u64::from(record.count);
                     if let Some(item) = item {
                         start_times.entry(item).or_insert(at_us);
+                        let is_multicast = node == item.origin && usize::from(record.count) + 1 == queues.len();
+                        if is_multicast && !delivered.contains(&(node, item)) {
+                            queues[usize::from(node)].entry(item).or_insert(None);
+                        }
                     }
                 }
                 // Duplicates do not count as waiting.
                 (RecordKind::Receive, Some(item)) if !delivered.contains(&(node, item)) => {
-                    if let Entry::Vacant(place) = received_at.entry((node, item)) {
-                        place.insert(at_us);
-                        waiting[usize::from(node)] += 1;
-                    }
+                    queues[usize::from(node)].entry(item).or_default().get_or_insert(at_us);
                 }
                 (RecordKind::Deliver, Some(item)) => {
                     s.delivered[b] += 1;
@@ -117,18 +117,17 @@ impl BucketSamples {
                     if delivered.insert((node, item)) && !is_immediate_local {
                         s.latency_us[b].push(at_us - start_us);
                     }
-                    if let Some(start_us) = received_at.remove(&(node, item)) {
-                        s.held_us[b].push(at_us - start_us);
-                        waiting[usize::from(node)] -= 1;
-                    }
+                    let arrival_us = queues[usize::from(node)].remove(&item).flatten();
+                    s.held_us[b].extend(arrival_us.map(|arrival_us| at_us - arrival_us));
                 }
-                (RecordKind::Crash, _) if !on_disk => {
-                    received_at.retain(|(holder, _), _| *holder != node);
-                    waiting[usize::from(node)] = 0;
-                }
-                _ => continue,
+                (RecordKind::Crash, _) if !on_disk => queues[usize::from(node)].clear(),
+                _ => {}
             }
-            longest_queue = s.record_queue_length(b, longest_queue, waiting.iter().copied().max().unwrap_or(0));
+            // A message that is delivered in the instant of its arrival has not waited.
+            if !start_times.is_empty() && (id + 1 == end || run.trace().record(id + 1).at_us > at_us) {
+                let longest = queues.iter().map(BTreeMap::len).max().unwrap_or(0);
+                longest_queue = s.record_queue_length(b, longest_queue, longest as u64);
+            }
         }
         s.record_queue_length(bucket_at(run.now_us(), end_us), longest_queue, longest_queue);
         s
@@ -178,16 +177,13 @@ pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
 fn lab_charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let all = run.scenario().lab.spec().series;
     let mut samples: Vec<Vec<(usize, Sample)>> = vec![Vec::new(); all.len()];
-    let until = if all.is_empty() { 0 } else { run.position().min(run.trace().len()) };
+    let timed_samples = if all.is_empty() { Vec::new() } else { run.timed_samples() };
     let mut delay_us = 0;
-    for id in 0..until {
-        let at_us = run.trace().record(id).at_us;
-        for sample in run.samples(id) {
-            if all[sample.series].fold == Aggregation::Cover {
-                delay_us = delay_us.max(at_us.saturating_sub(sample.of));
-            }
-            samples[sample.series].push((bucket_at(at_us, end_us), sample));
+    for (at_us, sample) in timed_samples {
+        if all[sample.series].fold == Aggregation::Cover {
+            delay_us = delay_us.max(at_us.saturating_sub(sample.of));
         }
+        samples[sample.series].push((bucket_at(at_us, end_us), sample));
     }
     let horizon = SampleHorizon { end_us, now_us: run.now_us(), delay_us };
     // Buckets after the cursor stay empty.

@@ -9,7 +9,7 @@ use super::erased::{
 };
 use super::{
     self as protocol, BrokenAssumption, CheckContext, Context, DiagramHints, Effect, EffectKind, HintContext,
-    Interrupt, InvalidValue, Out, PastSearch, Presentation, ProcessView, RuleCheck, Situation, StateCheck,
+    Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation, ProcessView, RuleCheck, Situation, StateCheck,
     TimingAdvice, TracePrefix, TypedTrace, UncheckedRule,
 };
 use borsh::BorshSerialize;
@@ -46,6 +46,7 @@ struct TypedState<P: Presentation> {
     processes: Vec<ProcessSlot<P>>,
     checks: Vec<RuleCheck<P>>,
     state_check: Option<Box<dyn StateCheck<P>>>,
+    meter: Option<Box<dyn Meter<P>>>,
     /// Number of messages sent so far.
     message_count: usize,
     /// Number of notes made so far.
@@ -95,7 +96,7 @@ impl<P: Presentation> TypedState<P> {
 
 impl<P: Presentation> DynState for TypedState<P> {
     fn is_watched(&self) -> bool {
-        !self.checks.is_empty() || self.state_check.is_some()
+        !self.checks.is_empty() || self.state_check.is_some() || self.meter.is_some()
     }
 
     fn crash(&mut self, node: NodeId) {
@@ -201,6 +202,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             processes: (0..self.ctx.processes() as NodeId).map(new_process).collect(),
             checks: P::checks(&self.ctx),
             state_check: P::EXTENSIONS.state_check.map(|new| new()),
+            meter: P::meter(&self.ctx),
             message_count: 0,
             note_count: 0,
             seed,
@@ -413,6 +415,21 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::samples(self.note(note))
     }
 
+    fn replay_meter(
+        &self,
+        records: RecordsView<'_>,
+        end: RecordId,
+        now_us: u64,
+    ) -> (Vec<(RecordId, Sample)>, Option<Sample>) {
+        let Some(mut meter) = P::meter(&self.ctx) else { return (Vec::new(), None) };
+        let (cx, mut all, mut samples) = (self.check_context(records), Vec::new(), Vec::new());
+        for id in records.trace.first()..end {
+            meter.observe(&cx, id, records.trace.record(id), &mut samples);
+            all.extend(samples.drain(..).map(|sample| (id, sample)));
+        }
+        (all, meter.open_interval(now_us))
+    }
+
     fn fields(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Field> {
         P::fields(&self.ctx, node, &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view())
     }
@@ -483,6 +500,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     fn metrics(&self, protocol_state: &dyn DynState, now_us: u64) -> Vec<(&'static str, u64)> {
         let typed_state = TypedState::<P>::downcast(protocol_state);
         let mut metrics = P::metrics(&self.ctx, &typed_state.process_views(), now_us);
+        metrics.extend(typed_state.meter.iter().flat_map(|meter| meter.metrics(now_us)));
         metrics.extend(typed_state.checks.iter().flat_map(|rule_check| rule_check.check.counts()));
         metrics
     }
@@ -496,6 +514,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         let mut violations = Vec::new();
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
         for id in ids {
+            if let Some(meter) = &mut typed_state.meter {
+                meter.observe(&self.check_context(records), id, records.trace.record(id), &mut Vec::new());
+            }
             if let Some(check) = &mut typed_state.state_check {
                 let views: Vec<ProcessView<'_, P>> = typed_state.processes.iter().map(ProcessSlot::view).collect();
                 let state_violations = check.observe(&self.check_context(records), &views, id);

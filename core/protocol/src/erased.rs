@@ -71,7 +71,7 @@ pub type DetectedViolation = (RecordId, &'static str, RuleViolation);
 ///
 /// It is cloned with each snapshot, so it holds no history.
 pub trait DynState: Any + DynClone {
-    /// Whether there are any checks.
+    /// Whether any check or meter reads the records.
     fn is_watched(&self) -> bool;
 
     /// Discards a process's memory and pending effects.
@@ -196,6 +196,16 @@ pub trait DynProtocol: DynClone {
     /// The note's samples for the lab's series.
     fn samples(&self, note: NoteId) -> Vec<Sample>;
 
+    /// The samples that the lab's [`Meter`](crate::Meter) takes of the records before `end`, each with its record, and
+    /// its open interval at `now_us`.
+    fn replay_meter(
+        &self,
+        _records: RecordsView<'_>,
+        _end: RecordId,
+        _now_us: u64,
+    ) -> (Vec<(RecordId, Sample)>, Option<Sample>) {
+        (Vec::new(), None)
+    }
     /// The values displayed for a process.
     fn fields(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Field>;
     /// See [`Debugger::variables`](crate::Debugger::variables).

@@ -21,6 +21,7 @@ pub mod erased;
 mod extensions;
 mod interrupt;
 mod lab;
+mod meter;
 mod past_search;
 mod presentation;
 mod situation;
@@ -40,6 +41,7 @@ pub use lab::{
     Capabilities, FromLog, FromMemoryTrace, InvalidValue, Lab, LabFor, Language, LoadProgram, LoadProgramWithTests,
     context,
 };
+pub use meter::Meter;
 pub use past_search::{MessageFilter, PastSearch};
 pub use presentation::{BandFn, Presentation};
 pub use situation::{Situation, SituationSetup, TimingAdvice};

@@ -1,7 +1,7 @@
 //! The presentation of a protocol: labels, views and checks.
 
 use super::{
-    Context, DiagramHints, Extensions, PastSearch, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice,
+    Context, DiagramHints, Extensions, Meter, PastSearch, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice,
     TracePrefix,
 };
 use lightcone_base::json::JsonObject;
@@ -141,6 +141,11 @@ pub trait Presentation: Protocol {
     /// Names and values for the run's `metrics`.
     fn metrics(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
         Vec::new()
+    }
+
+    /// Measures what spans several processes or a crash, such as the time without a leader.
+    fn meter(_ctx: &Context<Self>) -> Option<Box<dyn Meter<Self>>> {
+        None
     }
 
     /// The one-click situations offered in this state.

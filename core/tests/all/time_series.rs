@@ -58,9 +58,9 @@ fn a_total_order_costs_two_delays_for_everybody() {
     );
     assert_eq!((line_values(&run, HELD, "median"), line_values(&run, HELD, "95 %")), (vec![10_000], vec![10_000]));
     let waiting = line_values(&run, WAITING, "most");
-    // The message waits from 15 to 25 ms, and each of the 60 buckets is 1 ms long.
+    // The message waits at its sender from 5 to 25 ms, and each of the 60 buckets is 1 ms long.
     assert!(waiting.len() > 26);
-    assert!((0..waiting.len()).all(|ms| waiting[ms] == u64::from((15..=25).contains(&ms))), "{waiting:?}");
+    assert!((0..waiting.len()).all(|ms| waiting[ms] == u64::from((5..=25).contains(&ms))), "{waiting:?}");
 }
 
 /// The link from P1 to P3 takes 90 ms, all others 15 ms. The question, sent at 10, reaches P2 at 25 (15 ms) and P3 at

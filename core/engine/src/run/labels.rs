@@ -92,8 +92,27 @@ impl Run {
         }
     }
 
-    /// A record's samples for the lab's series.
+    /// A record's samples for the lab's series. It may read all earlier records, so prefer [`Run::timed_samples`].
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
+        let (metered, _) = self.store.machine.replay_meter(self.store.records(), id + 1, self.trace().record(id).at_us);
+        let own = metered.into_iter().filter(|(record, _)| *record == id).map(|(_, sample)| sample);
+        self.note_samples(id).into_iter().chain(own).collect()
+    }
+
+    /// All samples up to the cursor with their times, oldest first.
+    pub fn timed_samples(&self) -> Vec<(u64, Sample)> {
+        let (trace, now_us) = (self.trace(), self.now_us());
+        let end = self.position().min(trace.len());
+        let (mut samples, open) = self.store.machine.replay_meter(self.store.records(), end, now_us);
+        for id in trace.first()..end {
+            samples.extend(self.note_samples(id).into_iter().map(|sample| (id, sample)));
+        }
+        samples.sort_by_key(|(id, _)| *id);
+        let timed = samples.into_iter().map(|(id, sample)| (trace.record(id).at_us, sample));
+        timed.chain(open.map(|sample| (now_us, sample))).collect()
+    }
+
+    fn note_samples(&self, id: RecordId) -> Vec<Sample> {
         let note = self.store.note(self.store.trace.record(id));
         note.map(|note| self.store.machine.samples(note)).unwrap_or_default()
     }

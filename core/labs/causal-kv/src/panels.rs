@@ -142,6 +142,9 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Vec
     let waiting = |s: &ProcessView<'_, CausalKv>| node_state(s).map_or(0, |node| node.waiting.len());
     let conflicts =
         |s: &ProcessView<'_, CausalKv>| s.durable.replica.store.values().filter(|slot| !slot.losers.is_empty()).count();
+    let keys = |s: &ProcessView<'_, CausalKv>| {
+        s.durable.replica.store.values().filter(|slot| slot.winner.value.is_some()).count()
+    };
     let requests_sent = |s: &ProcessView<'_, CausalKv>| u64::from(s.durable.last_request_number);
     vec![
         ("writes", nodes.iter().enumerate().map(own).sum()),
@@ -150,6 +153,6 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Vec
         ("questions", processes[ctx.setup.nodes.count()..].iter().map(requests_sent).sum()),
         ("questions_waiting", nodes.iter().map(waiting).sum::<usize>() as u64),
         ("keys_in_conflict", nodes.iter().map(conflicts).max().unwrap_or(0) as u64),
-        ("keys", nodes.iter().map(|s| s.durable.replica.store.len()).max().unwrap_or(0) as u64),
+        ("keys", nodes.iter().map(keys).max().unwrap_or(0) as u64),
     ]
 }

@@ -56,7 +56,7 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_coherence::{Counters, LineState, Transaction};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, CrashDetector, DiagramHints, Extensions, Input, InvalidValue, LabFor, Out,
+    BandFn, Capabilities, Context, CrashDetector, DiagramHints, Extensions, Input, InvalidValue, LabFor, Meter, Out,
     PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, TracePrefix,
 };
 use lightcone_spec::{LabSpec, Sample, Value, Values};
@@ -420,6 +420,10 @@ impl Presentation for Mesi {
 
     fn samples(note: &Note) -> Vec<Sample> {
         panels::charts::samples(note)
+    }
+
+    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(panels::charts::BusMeter::default()))
     }
 
     fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {

@@ -68,7 +68,7 @@ use clients::producer::Producer;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
+    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
@@ -154,9 +154,8 @@ pub struct Disk {
 struct MetricCounters {
     /// Producer: confirmed messages.
     produced: u64,
-    /// Broker: deliveries, redeliveries and refused acknowledgements.
+    /// Broker: deliveries and refused acknowledgements.
     delivered: u64,
-    redelivered: u64,
     acks_refused: u64,
     /// Consumer: total time from `born_us` to arrival, summed over the `received` messages.
     total_latency_us: u64,
@@ -179,9 +178,7 @@ enum DiskChange {
     /// Records a delivery, if the message is live on this disk.
     DeliveryMark(Rc<str>, Id, Delivery),
     Committed(Rc<str>, Rc<[Id]>),
-    Delivered {
-        is_redelivery: bool,
-    },
+    Delivered,
     AckRefused,
     /// Deletes copies that are safe on other brokers.
     Dropped(Rc<str>, Rc<[Id]>),
@@ -453,10 +450,9 @@ impl Disk {
                 }
             }
             DiskChange::Committed(queue, ids) => self.committed.entry(queue).or_default().extend(ids.iter()),
-            DiskChange::Delivered { is_redelivery } => {
+            DiskChange::Delivered => {
                 self.delivery_count += 1;
                 self.metrics.delivered += 1;
-                self.metrics.redelivered += u64::from(is_redelivery);
             }
             DiskChange::AckRefused => self.metrics.acks_refused += 1,
             DiskChange::Dropped(queue, ids) => {
@@ -546,6 +542,10 @@ impl Presentation for Queue {
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
+    }
+
+    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(panels::charts::QueueMeter::default()))
     }
 
     fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {

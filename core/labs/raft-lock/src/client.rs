@@ -110,7 +110,8 @@ pub(super) struct Client {
     known_index: Index,
     /// How `held` changed in this step.
     lock_change: Option<LockChange>,
-    pub(super) metrics: Metrics,
+    /// The time from request to grant, if this step got one.
+    acquisition_us: Option<u64>,
 }
 
 /// Starts a client. The first boot sends nothing; a restart registers a new session.
@@ -130,7 +131,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
         late_grants: 0,
         known_index: 0,
         lock_change: None,
-        metrics: disk.metrics,
+        acquisition_us: None,
     };
     out.annotate_input(None, Some(client.disk_write()));
     if !client.registered {
@@ -141,7 +142,6 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
 
 /// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, RaftLock>, out: &mut Effects) {
-    client.metrics.last_active_us = out.now_us();
     if let Input::Message { message: Message::Answer { session, told: Some(session_status), .. }, .. } = &input
         && *session == client.session
     {
@@ -179,8 +179,8 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
     update_lease_timer(ctx, client, out);
     if let Some(change) = client.lock_change.take() {
         let held = client.held.iter().map(|(resource, held)| (Rc::clone(resource), *held)).collect();
-        // The write makes the metrics survive a crash.
-        out.annotate_input(Some(Note::Believes(Box::new(HeldLocksNote { held, change }))), Some(client.disk_write()));
+        let note = HeldLocksNote { held, change, acquisition_us: client.acquisition_us.take() };
+        out.annotate_input(Some(Note::Believes(Box::new(note))), Some(client.disk_write()));
     }
 }
 
@@ -194,7 +194,10 @@ impl Client {
     }
 
     fn disk_write(&self) -> Write {
-        Write { change: DiskChange::Client { session: self.session, serial: self.jobs.serial }, metrics: self.metrics }
+        Write {
+            change: DiskChange::Client { session: self.session, serial: self.jobs.serial },
+            metrics: Metrics::default(),
+        }
     }
 
     /// The request to send for the current command, if any.
@@ -411,9 +414,8 @@ fn on_outcome(
             let count = holds.iter().find(|(held, _)| *held == token).map_or(before.count + 1, |(_, count)| *count);
             client.held.insert(resource, HeldLock { mode: mode.max(before.mode), token, count });
             active_job.token = token;
-            client.metrics.acquisitions += 1;
             let us = out.now_us() - active_job.command_started_us;
-            client.metrics.acquisition_us += us;
+            client.acquisition_us = Some(us);
             client.lock_change = Some(LockChange::Granted { us });
         }
         (Outcome::NotHeld, ClientRequest::Release(_)) => active_job.token = 0,

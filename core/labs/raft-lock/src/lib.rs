@@ -42,6 +42,7 @@ mod hints;
 mod labels;
 mod locks;
 mod log;
+mod meter;
 mod note;
 mod panels;
 mod reasons;
@@ -57,10 +58,10 @@ use borsh::BorshSerialize;
 use client::{Client, Job};
 use lightcone_base::json::JsonObject;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Out, PastSearch,
+    BandFn, Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Meter, Out, PastSearch,
     Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice, TracePrefix,
 };
-use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
+use lightcone_spec::{LabSpec, LinkSettings, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
@@ -191,20 +192,14 @@ pub struct Disk {
     metrics: Metrics,
 }
 
-/// A process's counters for the metrics.
+/// A server's own counters, for its `metrics` operation.
 #[derive(Clone, Copy, Debug, Default)]
 struct Metrics {
     elections: u64,
-    election_us: u64,
     commits: u64,
     commit_latency_us: u64,
     /// Number of requests sent to other servers, excluding replies.
     requests_sent: u64,
-    /// Time spent as leader with a responding majority.
-    leading_us: u64,
-    last_active_us: u64,
-    acquisitions: u64,
-    acquisition_us: u64,
 }
 
 /// An update to the persistent state.
@@ -542,12 +537,8 @@ impl Presentation for RaftLock {
         note.milestone()
     }
 
-    fn samples(note: &Note) -> Vec<Sample> {
-        panels::charts::samples(note)
-    }
-
-    fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
-        panels::charts::metrics(ctx, processes)
+    fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(meter::ClusterMeter::new(&ctx.setup)))
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, timing_advice, checks);

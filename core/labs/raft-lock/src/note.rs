@@ -27,7 +27,7 @@ pub enum Note {
     Replied(Box<ClientReplyNote>),
     Served(Box<ServerReplyNote>),
     Believes(Box<HeldLocksNote>),
-    /// A period in which a majority is known to have followed the leader. Used only by the charts.
+    /// A period in which a majority is known to have followed the leader. It remains for the trace hash.
     Led {
         from_us: u64,
         to_us: u64,
@@ -65,6 +65,9 @@ impl Note {
 pub struct HeldLocksNote {
     pub(super) held: Vec<(Rc<str>, HeldLock)>,
     pub(super) change: LockChange,
+    /// The time from request to grant. `change` lacks it if the client releases a lock in the same step.
+    #[borsh(skip)]
+    pub(super) acquisition_us: Option<u64>,
 }
 
 /// Why a client's view of its locks changed.
@@ -154,8 +157,11 @@ pub struct StatusNote {
     pub(super) leader: Option<NodeId>,
     /// Suspected servers, each with the time in microseconds when the suspicion began.
     pub(super) suspects: Vec<(NodeId, u64)>,
-    /// Time without a leader, set only just after this server is elected. Used only by the charts.
+    /// Set only just after this server is elected. The value, which includes its own earlier time as leader, remains
+    /// for the trace hash.
     pub(super) leaderless_us: Option<u64>,
+    #[borsh(skip)]
+    pub(super) config: Config,
 }
 
 /// A server's role.
@@ -196,7 +202,7 @@ pub struct AppliedEntry {
 pub(super) struct CommitMetrics {
     /// From the append to the commit, in microseconds; unknown for entries of earlier terms.
     pub(super) commit_latency_us: Option<u64>,
-    /// Number of requests sent to other servers since the previous entry was applied.
+    /// Number of requests sent to other servers since the previous entry was applied. It remains for the trace hash.
     pub(super) requests_sent: u64,
 }
 

@@ -1,7 +1,6 @@
 //! Process fields, lane bands and panels.
 
 pub(super) mod badges;
-pub(super) mod charts;
 mod configs;
 mod locks;
 mod logs;

@@ -54,7 +54,7 @@ pub(super) struct Server {
     pub(super) metrics: Metrics,
     unsaved: UnsavedChanges,
     recorded_status: Option<RecordedStatus>,
-    /// Time without a leader before this server's election. Cleared once it is recorded.
+    /// See [`StatusNote::leaderless_us`]. Cleared once it is recorded.
     pub(super) leaderless_us: Option<u64>,
     /// Entries recently overwritten by a leader. Used only by the log panel.
     pub(super) overwritten: Vec<(Index, Term)>,
@@ -122,7 +122,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
     };
     out.annotate_input(Some(Note::Booted(Box::new(booted))), None);
     let cx = StepContext { ctx, me, now_us: out.now_us() };
-    server.record_status(out);
+    server.record_status(ctx, out);
     if server.may_campaign(ctx, me) {
         election::reset_timer(cx, out);
     }
@@ -243,7 +243,7 @@ impl Server {
             };
             self.persist(cx, log, from, entries, None, out);
         }
-        self.record_status(out);
+        self.record_status(cx.ctx, out);
     }
 
     /// Emits a disk write and its `persist` record.
@@ -289,7 +289,7 @@ impl Server {
     }
 
     /// Emits a `state` record if the role, term or suspects have changed.
-    fn record_status(&mut self, out: &mut Effects) {
+    fn record_status(&mut self, ctx: &Ctx, out: &mut Effects) {
         let current = RecordedStatus { role: self.role, term: self.term, suspect_mask: self.detector.suspect_mask() };
         if self.recorded_status == Some(current) {
             return;
@@ -303,6 +303,7 @@ impl Server {
             leader: self.leader,
             suspects,
             leaderless_us: self.leaderless_us.take(),
+            config: self.config(ctx),
         };
         out.state(Note::Stands(Box::new(status)));
     }

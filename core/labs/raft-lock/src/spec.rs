@@ -502,7 +502,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         stands: &["precandidate", "candidate"],
         follows: &["follower", "learner", "non-voter"],
     }),
-    series: &super::panels::charts::SERIES,
+    series: &super::meter::SERIES,
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::States,

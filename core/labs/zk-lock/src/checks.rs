@@ -1,7 +1,7 @@
 //! Checks for the lab's rules, and the metrics collected with them.
 
 mod agreement;
-mod client_view;
+pub(super) mod client_view;
 mod fencing;
 mod liveness;
 mod locks;
@@ -15,7 +15,6 @@ use lightcone_trace::{Record, RecordKind};
 pub(super) fn rule_checks(ctx: &Ctx) -> Vec<RuleCheck<ZkLock>> {
     vec![
         RuleCheck::new("mutual-exclusion", locks::MutualExclusion::default()),
-        RuleCheck::new("mutual-exclusion", client_view::ClientViewMetrics::default()),
         RuleCheck::new("fifo-grants", locks::FifoGrants::default()),
         RuleCheck::new("no-stale-access", fencing::NoStaleAccess::default()),
         RuleCheck::new("no-lost-increment", fencing::NoLostIncrement::new(ctx)),

@@ -56,7 +56,7 @@ use file::File;
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
+    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
@@ -338,8 +338,8 @@ impl Presentation for ZkLock {
         panels::charts::samples(note)
     }
 
-    fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
-        panels::charts::metrics(ctx, processes)
+    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(checks::client_view::ClientViewMetrics::default()))
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, timing_advice, checks);

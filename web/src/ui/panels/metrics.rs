@@ -31,7 +31,7 @@ const LABELS: &[(&str, &str)] = &[
     ("From making way to the next grant", "Lock handover time"),
     ("From a message's birth to its delivery", "Time from production to delivery"),
     ("Depth: ready messages when one was delivered", "Depth: ready messages at each delivery"),
-    ("Lag: messages not acknowledged when one was delivered", "Lag: unacknowledged messages at each delivery"),
+    ("Lag: messages not acknowledged when one was delivered", "Lag: ready and in-flight messages at each delivery"),
     ("Once more", "Duplicates"),
     ("Balance of the ring: largest share of the mean share", "Ring balance: largest share relative to the mean"),
     ("Misses so far by their cause", "Misses so far, by cause"),

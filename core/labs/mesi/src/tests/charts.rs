@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Totals of the samples up to the cursor, by title and line. Levels without samples are omitted.
 fn sample_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     let mut sums: BTreeMap<_, u64> = BTreeMap::new();
-    let all: Vec<Sample> = (0..run.position()).flat_map(|id| run.samples(id)).collect();
+    let all: Vec<Sample> = run.timed_samples().into_iter().map(|(_, sample)| sample).collect();
     for (i, series) in SERIES.iter().enumerate() {
         let series_samples = || all.iter().filter(|sample| sample.series == i);
         if series.fold == Aggregation::Level && series_samples().next().is_none() {
@@ -63,21 +63,6 @@ fn counter_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     SERIES.iter().map(|series| ((series.title, series.line), value(series.title, series.line))).collect()
 }
 
-/// How long the open transaction has lasted, according to the trace. Charts include it only once it ends.
-fn open_transaction_us(run: &Run) -> u64 {
-    let mut since = None;
-    for id in 0..run.position() {
-        let data = run.data(id);
-        if data.contains("\"ends\":") {
-            since = None;
-        }
-        if data.contains("\"begins\":") {
-            since = Some(run.trace().record(id).at_us);
-        }
-    }
-    since.map_or(0, |since| run.now_us() - since)
-}
-
 /// Whether the record before `position` is the last one with its timestamp.
 fn is_end_of_instant(run: &Run, position: u32) -> bool {
     let at = |id: u32| run.trace().record(id).at_us;
@@ -92,9 +77,8 @@ fn assert_samples_match_counters(run: &mut Run, context: &str) {
     for position in [end].into_iter().chain(sampled).chain([end]) {
         run.seek(position);
         assert_eq!(run.position(), position, "{context}");
-        let (mut sums, mut counted) = (sample_totals(run), counter_totals(run));
+        let (sums, mut counted) = (sample_totals(run), counter_totals(run));
         assert!(sums.len() >= SERIES.len() - 2);
-        sums.entry(("Bus in use", "")).and_modify(|us| *us += open_transaction_us(run));
         counted.retain(|name, _| sums.contains_key(name));
         assert_eq!(sums, counted, "{context} at {position}");
     }

@@ -205,7 +205,7 @@ fn mark_in_flight(
         owner_state.in_flight.insert(id, InFlightDelivery { delivery, invisible_until_us: until_us, deferred_reply });
     }
     let note = queue_state.transition_note(id, DeliveryState::InFlight, MoveReason::Delivered);
-    let mut changes = vec![DiskChange::Delivered { is_redelivery: delivery.count > 1 }];
+    let mut changes = vec![DiskChange::Delivered];
     if !setup.shared_storage {
         changes.push(DiskChange::DeliveryMark(Rc::clone(queue), id, delivery));
     }

@@ -1,10 +1,10 @@
 //! The lab's metrics and time series.
 
-use crate::members::{MemberStatus, Rings};
 use crate::note::{DeliveryState, MoveReason, ReplyNote};
-use crate::{Ctx, Id, MessagePhase, MessageStage, Note, Queue, as_broker};
-use lightcone_protocol::ProcessView;
+use crate::{Ctx, Id, MessagePhase, MessageStage, Note, Queue, Ring, StoredMessage, as_broker};
+use lightcone_protocol::{CheckContext, Meter, ProcessView};
 use lightcone_spec::{Aggregation, Sample, Series};
+use lightcone_trace::{NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 
 const fn series(title: &'static str, line: &'static str, unit: &'static str, aggregation: Aggregation) -> Series {
@@ -31,24 +31,83 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
             ReplyNote::Produced { .. } => vec![sample(0, 1)],
             _ => Vec::new(),
         },
-        Note::Processed { times, .. } => {
-            let duplicate = (*times > 1).then(|| sample(7, 1));
-            [sample(1, 1)].into_iter().chain(duplicate).collect()
-        }
+        Note::Processed { .. } => vec![sample(1, 1)],
         Note::Came { latency_us, levels: depth_and_lag, .. } => {
             let depth_and_lag =
                 depth_and_lag.map(|(depth, lag)| [sample(3, u64::from(depth)), sample(4, u64::from(lag))]);
             latency_us.map(|us| sample(2, us)).into_iter().chain(depth_and_lag.into_iter().flatten()).collect()
         }
-        Note::Saved(saved) => vec![Sample { series: 5, value: saved.live_after, of: saved.live_before }],
-        Note::Moved(transition)
-            if transition.to == DeliveryState::InFlight && transition.reason == MoveReason::Delivered =>
-        {
-            (transition.receive_count > 1).then(|| sample(6, 1)).into_iter().collect()
-        }
-        Note::Booted(booted) => vec![sample(8, booted.balance_percent)],
         Note::Stands(status_note) => vec![sample(8, status_note.balance_percent)],
         _ => Vec::new(),
+    }
+}
+
+/// Counts across brokers and consumers, which do not know what the others have delivered or processed.
+#[derive(Clone, Default)]
+pub(crate) struct QueueMeter {
+    delivered: BTreeSet<Id>,
+    redeliveries: u64,
+    processed: BTreeSet<Id>,
+    copies: BTreeMap<(NodeId, Id), MessageStage>,
+}
+
+impl Meter<Queue> for QueueMeter {
+    fn observe(&mut self, cx: &CheckContext<'_, Queue>, _id: RecordId, record: &Record, samples: &mut Vec<Sample>) {
+        let sample = |series, value| Sample { series, value, of: 0 };
+        let live =
+            |stage: Option<MessageStage>| u64::from(stage.is_some_and(|stage| stage.phase == MessagePhase::Live));
+        let copy_change = |before, after| Sample { series: 5, value: live(after), of: live(before) };
+        match cx.history.note(record) {
+            Some(Note::Saved(saved)) => {
+                for item in saved.items.iter() {
+                    let before = self.copies.get(&(record.node, item.id)).copied();
+                    let after = before.map_or(item.stage(), |before| before.max(item.stage()));
+                    self.copies.insert((record.node, item.id), after);
+                    samples.push(copy_change(before, Some(after)));
+                }
+            }
+            Some(Note::Dropped(_, ids)) => {
+                samples.extend(ids.iter().map(|id| copy_change(self.copies.remove(&(record.node, *id)), None)));
+            }
+            Some(Note::Moved(moved))
+                if moved.to == DeliveryState::InFlight
+                    && moved.reason == MoveReason::Delivered
+                    && !self.delivered.insert(moved.id) =>
+            {
+                self.redeliveries += 1;
+                samples.push(sample(6, 1));
+            }
+            Some(Note::Processed { id, .. }) if !self.processed.insert(*id) => samples.push(sample(7, 1)),
+            // The shared store knows no ring.
+            Some(Note::Booted(booted)) if cx.ctx.setup.brokers.has(record.node) => {
+                samples.push(sample(8, booted.balance_percent))
+            }
+            _ => {}
+        }
+    }
+
+    fn metrics(&self, _now_us: u64) -> Vec<(&'static str, u64)> {
+        vec![("redelivered", self.redeliveries)]
+    }
+}
+
+/// The state of a live message. One that no running owner knows has the state that the next owner would give it.
+fn delivery_state(item: &StoredMessage, processes: &[ProcessView<'_, Queue>], now_us: u64) -> DeliveryState {
+    let brokers = processes.iter().filter_map(as_broker);
+    let owners = || brokers.clone().filter_map(|broker| broker.queues.get(&item.queue)?.owner_state.as_ref());
+    let id = &item.id;
+    if owners().any(|owner| owner.in_flight.contains_key(id) || owner.retiring.contains(id)) {
+        DeliveryState::InFlight
+    } else if owners().any(|owner| owner.ready.contains(*id)) {
+        DeliveryState::Ready
+    } else if now_us < item.born_us + item.schedule.delay_us
+        || owners().any(|owner| owner.delayed.contains_key(id) || owner.uncommitted.contains(id))
+    {
+        DeliveryState::Delayed
+    } else if item.attempts() > 0 {
+        DeliveryState::InFlight
+    } else {
+        DeliveryState::Ready
     }
 }
 
@@ -59,48 +118,32 @@ pub(crate) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], now_us: u
     for (id, n) in processes.iter().flat_map(|s| &s.durable.processed) {
         *process_counts.entry(*id).or_default() += u64::from(*n);
     }
-    let mut stages: BTreeMap<Id, MessageStage> = BTreeMap::new();
-    for item in processes.iter().flat_map(|s| s.durable.log.values()).flat_map(BTreeMap::values) {
-        let stage = stages.entry(item.id).or_insert(item.stage());
-        *stage = item.stage().max(*stage);
-    }
-    let in_phase = |phase| stages.values().filter(|stage| stage.phase == phase).count() as u64;
-    let owner_states =
-        processes.iter().filter_map(as_broker).flat_map(|b| b.queues.values()).filter_map(|s| s.owner_state.as_ref());
-    let hidden: BTreeSet<&Id> = owner_states
-        .clone()
-        .flat_map(|owner_state| owner_state.delayed.keys().chain(&owner_state.uncommitted))
-        .collect();
-    let in_flight_ids: BTreeSet<Id> =
-        owner_states.flat_map(|owner_state| owner_state.in_flight.keys().copied()).collect();
-    let lag = in_phase(MessagePhase::Live);
-    let in_flight =
-        in_flight_ids.iter().filter(|id| stages.get(id).is_some_and(|stage| stage.phase == MessagePhase::Live)).count()
-            as u64;
+    let queues: BTreeSet<_> = processes.iter().flat_map(|process| process.durable.log.keys()).collect();
+    let items: Vec<StoredMessage> =
+        queues.into_iter().flat_map(|queue| super::merged_messages(processes, queue).into_values()).collect();
+    let in_phase = |phase| items.iter().filter(|item| item.phase == phase).count() as u64;
+    let live = items.iter().filter(|item| item.phase == MessagePhase::Live);
+    let in_state = |state| live.clone().filter(|item| delivery_state(item, processes, now_us) == state).count() as u64;
     let processed: u64 = process_counts.values().sum();
     let mean = |total: u64, count: u64| total.checked_div(count).unwrap_or(0);
-    let membership = processes
-        .iter()
-        .filter_map(as_broker)
-        .map(|b| &b.membership)
-        .max_by_key(|t| t.entries().iter().map(|s| s.version).sum::<u32>());
-    let balance = membership.map_or(0, |table| Rings::from_table(ctx, table).current.balance_percent());
-    let members = membership.map_or(0, |table| table.brokers_where(MemberStatus::is_on_ring).count() as u64);
+    // Only a broker itself changes its status, and it keeps it through a crash.
+    let is_member = |broker: &NodeId| processes[usize::from(*broker)].durable.membership.status(*broker).is_on_ring();
+    let members = (0..ctx.setup.brokers.count() as NodeId).filter(is_member);
+    let ring = Ring::new(0, ctx.setup.virtual_nodes, members.clone().map(|broker| (broker, ctx.name(broker))));
     vec![
         ("produced", sum(|t| t.produced)),
         ("delivered", sum(|t| t.delivered)),
         ("processed", processed),
         ("processed_a_second", mean(processed * 1_000_000, now_us)),
         ("delivery_us_mean", mean(sum(|t| t.total_latency_us), sum(|t| t.received))),
-        ("depth", lag.saturating_sub(in_flight + hidden.len() as u64)),
-        ("in_flight", in_flight),
-        ("lag", lag),
+        ("depth", in_state(DeliveryState::Ready)),
+        ("in_flight", in_state(DeliveryState::InFlight)),
+        ("lag", in_phase(MessagePhase::Live)),
         ("acked", in_phase(MessagePhase::Acked)),
         ("dead", in_phase(MessagePhase::Dead)),
-        ("redelivered", sum(|t| t.redelivered)),
         ("duplicates", processed - process_counts.len() as u64),
         ("acks_refused", sum(|t| t.acks_refused)),
-        ("members", members),
-        ("balance_percent", balance),
+        ("members", members.count() as u64),
+        ("balance_percent", ring.balance_percent()),
     ]
 }

@@ -191,7 +191,6 @@ fn become_leader(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut E
     server.leader = Some(cx.me);
     let leaderless_us = cx.now_us - server.leader_heard_us;
     server.metrics.elections += 1;
-    server.metrics.election_us += leaderless_us;
     server.leaderless_us = Some(leaderless_us);
     server.leader_heard_us = cx.now_us;
     server.detector.reset(cx.now_us);

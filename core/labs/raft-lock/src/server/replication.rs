@@ -156,7 +156,7 @@ pub(crate) fn broadcast(cx: StepContext<'_, RaftLock>, server: &mut Server, out:
     advance_commit(cx, server);
 }
 
-/// Updates suspects and metrics, checks client timeouts and sends heartbeats.
+/// Updates suspects, checks client timeouts and sends heartbeats.
 pub(crate) fn on_heartbeat(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut Effects) {
     let config = server.config(cx.ctx);
     let Some(leader_state) = &mut server.leader_state else { return };
@@ -171,11 +171,9 @@ pub(crate) fn on_heartbeat(cx: StepContext<'_, RaftLock>, server: &mut Server, o
     let confirmed_us = config.quorum_value(&response_times_us);
     let from_us = leader_state.confirmed_until_us;
     if confirmed_us > from_us {
-        server.metrics.leading_us += confirmed_us - from_us;
         leader_state.confirmed_until_us = confirmed_us;
         out.annotate_input(Some(Note::Led { from_us, to_us: confirmed_us }), None);
     }
-    server.metrics.last_active_us = cx.now_us;
     requests::check_client_timeouts(cx, server);
     broadcast(cx, server, out);
 }
@@ -271,7 +269,6 @@ pub(crate) fn follow_leader(
         election::reset_timer(cx, out);
     }
     server.leader_heard_us = cx.now_us;
-    server.metrics.last_active_us = cx.now_us;
 }
 
 /// Handles a follower's `AppendReply`.

@@ -9,7 +9,8 @@ use crate::note::{ConnectionStatus, LockNote, LockStatus, SessionEvent};
 use crate::setup::LockMode;
 use crate::tree::{Path, SessionId};
 use crate::{Note, ServerState, SessionVerdict, ZkLock};
-use lightcone_protocol::{Check, CheckContext, RuleViolation};
+use lightcone_protocol::{CheckContext, Meter};
+use lightcone_spec::Sample;
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -23,7 +24,7 @@ struct PresumedHolder {
 
 /// Tracks which clients think they hold each lock, and collects the metrics.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ClientViewMetrics {
+pub(crate) struct ClientViewMetrics {
     lock_nodes: LiveLockNodes,
     holders: BTreeMap<Path, Vec<PresumedHolder>>,
     /// Locks that two clients think they hold in conflicting modes, with the start time in microseconds.
@@ -98,16 +99,17 @@ impl ClientViewMetrics {
     }
 }
 
-impl Check<ZkLock> for ClientViewMetrics {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+impl Meter<ZkLock> for ClientViewMetrics {
+    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record, _samples: &mut Vec<Sample>) {
         self.lock_nodes.observe(cx, id, record);
         if record.kind == RecordKind::Crash {
             self.holders.values_mut().for_each(|holders| holders.retain(|b| b.client != record.node));
             self.update_conflicts(record.at_us);
-            return None;
+            return;
         }
         let metrics = &mut self.metrics;
-        match cx.history.note(record)? {
+        let Some(note) = cx.history.note(record) else { return };
+        match note {
             Note::Lock(state) => {
                 self.apply_lock_note(record.node, state, cx.ctx.setup.reentrant);
                 self.update_conflicts(record.at_us);
@@ -131,12 +133,12 @@ impl Check<ZkLock> for ClientViewMetrics {
             }
             _ => {}
         }
-        None
     }
 
-    fn counts(&self) -> Vec<(&'static str, u64)> {
+    fn metrics(&self, now_us: u64) -> Vec<(&'static str, u64)> {
         let metrics = &self.metrics;
         let mean = |total: u64, count: u64| total.checked_div(count).unwrap_or(0);
+        let open_conflict_us: u64 = self.conflict_since_us.values().map(|since_us| now_us - since_us).sum();
         vec![
             ("grants", metrics.grants),
             ("waiting_us_mean", mean(metrics.waited_us, metrics.grants)),
@@ -151,7 +153,7 @@ impl Check<ZkLock> for ClientViewMetrics {
             ("accesses_rejected", metrics.accesses_rejected),
             ("late_accesses_accepted", metrics.late_accesses),
             ("double_beliefs", metrics.conflicts),
-            ("double_belief_us", metrics.conflict_us),
+            ("double_belief_us", metrics.conflict_us + open_conflict_us),
         ]
     }
 }

@@ -1,8 +1,7 @@
-//! Metrics and time series.
+//! Time series.
 
+use crate::Note;
 use crate::note::SessionEvent;
-use crate::{Ctx, Note, ZkLock};
-use lightcone_protocol::ProcessView;
 use lightcone_spec::{Aggregation, Sample, Series};
 
 const fn series(title: &'static str, unit: &'static str, fold: Aggregation) -> Series {
@@ -34,9 +33,4 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
         }
         _ => Vec::new(),
     }
-}
-
-/// Empty, because the checks collect all of this lab's metrics.
-pub(crate) fn metrics(_ctx: &Ctx, _processes: &[ProcessView<'_, ZkLock>]) -> Vec<(&'static str, u64)> {
-    Vec::new()
 }
