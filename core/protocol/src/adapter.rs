@@ -317,6 +317,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::is_periodic(self.timer(timer))
     }
 
+    fn is_timeout(&self, timer: TimerId) -> bool {
+        P::is_timeout(self.timer(timer))
+    }
+
     fn is_progress(&self, timer: TimerId) -> bool {
         (P::EXTENSIONS.is_progress)(self.timer(timer))
     }

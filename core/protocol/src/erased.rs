@@ -137,6 +137,10 @@ pub trait DynProtocol: DynClone {
     fn timer_name(&self, timer: TimerId) -> &'static str;
     /// Whether a timer only keeps periodic traffic going.
     fn is_periodic(&self, timer: TimerId) -> bool;
+    /// See [`Presentation::is_timeout`](crate::Presentation::is_timeout).
+    fn is_timeout(&self, _timer: TimerId) -> bool {
+        true
+    }
     /// Whether the timer's expiry counts as progress while a run settles.
     fn is_progress(&self, timer: TimerId) -> bool;
     /// Whether an input with this note counts as progress while a run settles.

@@ -122,6 +122,12 @@ pub trait Presentation: Protocol {
         None
     }
 
+    /// Whether a timer ends a wait that took too long. Others, such as a heartbeat or the time that a disk write takes,
+    /// are drawn as local events.
+    fn is_timeout(_timer: Self::Timer) -> bool {
+        true
+    }
+
     /// Badges beside processes in the cluster view, such as a candidate's votes.
     fn badges(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
         Vec::new()

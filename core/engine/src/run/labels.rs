@@ -3,7 +3,7 @@
 use super::Run;
 use lightcone_spec::Sample;
 use lightcone_trace::frame::Ballot;
-use lightcone_trace::{Action, MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{Action, Detail, MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 
 impl Run {
     pub fn label(&self, id: RecordId) -> String {
@@ -18,6 +18,11 @@ impl Run {
     /// The name of the timer in a `timeout` record.
     pub fn timer_of(&self, record: &Record) -> Option<&'static str> {
         self.store.timer_name(record)
+    }
+
+    /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk write.
+    pub fn is_plain_timer(&self, record: &Record) -> bool {
+        matches!(self.store.detail(record), Some(Detail::Timer(timer, _)) if !self.store.machine.is_timeout(*timer))
     }
 
     /// The protocol's clock before and after a record, for display.

@@ -398,6 +398,10 @@ impl Presentation for CausalKv {
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| panels::band(processes));
 
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::AntiEntropy | Timer::Check)
+    }
+
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }

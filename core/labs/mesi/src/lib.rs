@@ -402,6 +402,10 @@ impl Presentation for Mesi {
 
     const BAND: Option<BandFn<Self>> = Some(|ctx, _, process| panels::band(ctx, process));
 
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Turn)
+    }
+
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }

@@ -532,6 +532,10 @@ impl Presentation for Queue {
         panels::badges(ctx, processes)
     }
 
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Heartbeat | Timer::Disk | Timer::Work | Timer::Delay)
+    }
+
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }

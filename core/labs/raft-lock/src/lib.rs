@@ -509,6 +509,10 @@ impl Presentation for RaftLock {
         panels::badges::badges(ctx, processes)
     }
 
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Heartbeat | Timer::KeepAlive | Timer::Hold)
+    }
+
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }

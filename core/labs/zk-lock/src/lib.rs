@@ -306,6 +306,10 @@ impl Presentation for ZkLock {
         panels::badges(ctx, processes)
     }
 
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Tick | Timer::Ping | Timer::Work)
+    }
+
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }
