@@ -366,7 +366,11 @@ impl Selector<'_> {
             || matches!(record.kind, RecordKind::Send | RecordKind::Receive) && message.is_none();
         Mark {
             id,
-            kind: if is_minor && self.view.folded { RecordKind::Local } else { record.kind },
+            kind: if is_minor && self.view.folded || self.run.is_plain_timer(record) {
+                RecordKind::Local
+            } else {
+                record.kind
+            },
             lane,
             step: step.clone(),
             shared: Vec::new(),

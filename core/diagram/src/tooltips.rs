@@ -30,6 +30,9 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
             format!("{name} delivers {description}")
         }
         RecordKind::Request => format!("{name} gets a request: {label}"),
+        RecordKind::Timeout if run.is_plain_timer(record) => {
+            format!("{name}'s {} timer fires", run.timer_of(record).unwrap_or_default())
+        }
         RecordKind::Boot => format!("{name} starts"),
         RecordKind::Crash if run.source_line(id).is_some() => format!("{name} fails with an exception"),
         RecordKind::Crash => format!("{name} crashes"),
