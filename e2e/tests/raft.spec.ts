@@ -127,8 +127,8 @@ test('the wait-for graph highlights only a cycle and its victim, without overlap
   await expect(graph.locator('.edge.wrong path')).toHaveCount(3);
   await expect(graph.locator('.vertex.wrong')).toContainText(victim);
   const panel = page.locator('.pane').filter({ has: graph });
-  await expect(panel).toContainText(`${victim} was aborted, as it is the youngest.`);
-  await expect(panel.getByRole('listitem').filter({ hasText: `${victim}, age` })).toContainText('victim');
+  await expect(panel).toContainText(`${victim} was aborted, as it is the youngest in the cycle`);
+  await expect(panel.getByRole('listitem').filter({ hasText: `${victim}, since entry` })).toContainText('victim');
   await expect(panel.getByRole('listitem').filter({ hasText: '→' })).toHaveCount(3);
   // Edge labels must avoid the nodes and stay inside the graph.
   await graph.scrollIntoViewIfNeeded();

@@ -13,6 +13,7 @@ pub mod exclusion;
 pub mod former_names;
 pub mod held_back;
 pub mod labels;
+pub mod lock_band;
 pub mod number_set;
 pub mod peers;
 pub mod process_names;

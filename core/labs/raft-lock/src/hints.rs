@@ -1,10 +1,11 @@
 //! Hints for the diagram: the paper's names for messages, and bands with each server's role and term.
 
-use super::locks::Outcome;
+use super::locks::{Mode, Outcome};
 use super::note::{LockChange, Role};
 use super::{ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Term, labels};
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::lock_band::lock_band;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::causality::step_input;
 use lightcone_trace::frame::Band;
@@ -52,6 +53,9 @@ pub(super) struct Hints {
     queued: BTreeMap<NodeId, (u32, u32)>,
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
+    /// The locks that each client holds, and the last one that it asked for. The flag is true for the shared mode.
+    held: BTreeMap<NodeId, Vec<(String, bool)>>,
+    requested: BTreeMap<NodeId, (String, bool)>,
 }
 
 fn append_hint(message: &Message) -> MessageHint {
@@ -130,13 +134,8 @@ fn follows_timeout(cx: &Cx<'_>) -> bool {
     step_input(trace, cx.id).is_some_and(|input| trace.record(input).kind == RecordKind::Timeout)
 }
 
-fn band_hint(band: Band) -> BandHint {
-    let word = capitalised(band.word);
-    let Some(term) = band.number else {
-        let hue = if band.word == "holds" { Hue::Green } else { Hue::Amber };
-        let verb = word.split(' ').next().unwrap_or_default();
-        return BandHint::new(hue, &[&capitalised(&band.text()), verb]);
-    };
+fn server_band(band: Band) -> BandHint {
+    let (word, term) = (capitalised(band.word), band.number.unwrap_or(0));
     let (hue, word, letter) = match band.word {
         "leader" => (Hue::Green, word.as_str(), "L"),
         "candidate" => (Hue::Amber, word.as_str(), "C"),
@@ -150,6 +149,26 @@ fn band_hint(band: Band) -> BandHint {
 }
 
 impl Hints {
+    fn track_locks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let client = cx.record.node;
+        for (_, message) in cx.sent() {
+            if let Message::Ask { ask: ClientRequest::Acquire(lock, mode), .. } = message {
+                self.requested.insert(client, (short_name(lock), *mode == Mode::Shared));
+            }
+        }
+        let held = self.held.entry(client).or_default();
+        match cx.note() {
+            Some(Note::Believes(locks)) => {
+                *held = locks.held.iter().map(|(name, lock)| (short_name(name), lock.mode == Mode::Shared)).collect()
+            }
+            _ if cx.record.kind == RecordKind::Crash => held.clear(),
+            _ if cx.changes_band => {}
+            _ => return,
+        }
+        let awaited = self.requested.get(&client).filter(|_| cx.band.is_some_and(|band| band.word == "waits for"));
+        hints.push(Hint::Band(client, lock_band(held, awaited.map(|(name, is_shared)| (name.as_str(), *is_shared)))));
+    }
+
     fn track_campaign(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
@@ -273,8 +292,10 @@ impl DiagramHints<RaftLock> for Hints {
         {
             self.queued.insert(cx.record.node, (session, serial));
         }
-        if cx.changes_band {
-            hints.push(Hint::Band(cx.record.node, cx.band.map(band_hint)));
+        if !cx.ctx.setup.servers.has(cx.record.node) {
+            self.track_locks(cx, hints);
+        } else if cx.changes_band {
+            hints.push(Hint::Band(cx.record.node, cx.band.map(server_band)));
         }
         self.track_campaign(cx, hints);
         self.track_retries(cx, hints);

@@ -115,9 +115,10 @@ fn receive_reason(ctx: &Context<TotalOrder>, me: &str, before: u32, after: u32, 
     let clock_text =
         format!("{me}'s clock goes from {before} to {after}: the maximum of its clock and the timestamp, plus one.");
     match head {
-        None => format!("{clock_text} No messages are left in its queue."),
+        // The deliveries follow this event, so the queue may still be full.
+        None => format!("{clock_text} No message has to wait at {me} now."),
         Some(BlockedHead { message, awaited: missing }) => format!(
-            "{clock_text} The first message left in its queue is {}, at ({}, {}). It is held back until an acknowledgement \
+            "{clock_text} The first message that must wait is {}, at ({}, {}). It is held back until an acknowledgement \
              or other message with a timestamp of at least {} arrives from {}{}.",
             multicast_name(ctx, message.origin, message.seq),
             message.timestamp,

@@ -1,11 +1,14 @@
 //! Hints for the diagram: the servers as one lane whose band is the lock queue, and the recipe's words for messages.
 
 use super::file::{AccessResult, FileOp};
-use super::note::{LockStatus, SessionEvent};
+use super::note::{LockNote, LockStatus, SessionEvent};
+use super::setup::LockMode;
 use super::tree::{self, Op, TreeChange};
 use super::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, ZkLock, Zxid, labels};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
+use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::lock_band::{lock_band, with_mode};
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
@@ -36,6 +39,8 @@ pub(super) struct Hints {
     connected: BTreeSet<NodeId>,
     /// The clients whose session has expired, and that have no new one. Every server notes an expiry.
     expired: BTreeSet<NodeId>,
+    /// The latest note on each lock node that a client holds or waits with.
+    claims: BTreeMap<NodeId, Vec<LockNote>>,
 }
 
 fn is_lock_node(path: &str) -> bool {
@@ -123,17 +128,44 @@ impl Hints {
         }
     }
 
-    fn band(&self, cx: &Cx<'_>, band: Band) -> Option<BandHint> {
-        let (word, lock) = (capitalised(band.word), band.about.as_str());
+    fn client_band(&self, cx: &Cx<'_>, band: Band) -> BandHint {
+        let claims = self.claims.get(&cx.record.node).map_or(&[][..], Vec::as_slice);
         let has_several_locks =
-            self.queue.iter().any(|entry| tree::parent(&entry.path) != tree::parent(&self.queue[0].path));
+            self.queue.iter().any(|entry| tree::parent(&entry.path) != tree::parent(&self.queue[0].path))
+                || claims.iter().any(|claim| claim.path != claims[0].path);
+        let describe = |claim: &LockNote| {
+            let name = if has_several_locks { short_name(tree::node_name(&claim.path)) } else { "the lock".into() };
+            (name, claim.mode == LockMode::Shared)
+        };
+        // The band changes with the input, just before the note on the grant.
+        let is_held =
+            |claim: &&LockNote| band.word == "holds" && (claim.status == LockStatus::Granted || claims.len() == 1);
+        let mut held: Vec<(String, bool)> = claims.iter().filter(is_held).map(describe).collect();
+        // During a downgrade, the exclusive mode is the one that counts.
+        held.sort();
+        held.dedup_by(|shared, exclusive| shared.0 == exclusive.0 && shared.1 != exclusive.1);
+        let awaited = claims.iter().find(|claim| !is_held(claim)).zip(self.watched.get(&cx.record.node));
+        let awaited = awaited.map(|(claim, ahead)| (cx.ctx.name(*ahead), claim.mode == LockMode::Shared));
+        lock_band(&held, awaited).unwrap_or_else(|| BandHint::new(Hue::Amber, &["Waits"]))
+    }
+
+    fn track_lock(&mut self, cx: &Cx<'_>, lock: &LockNote, hints: &mut Vec<Hint>) {
+        let claims = self.claims.entry(cx.record.node).or_default();
+        claims.retain(|claim| claim.node != lock.node);
+        claims.extend(matches!(lock.status, LockStatus::Waiting | LockStatus::Granted).then(|| lock.clone()));
+        if claims.iter().all(|claim| claim.status != LockStatus::Waiting) {
+            self.watched.remove(&cx.record.node);
+        }
+        if lock.status == LockStatus::Lost {
+            hints.push(Hint::Callout("Lock lost".into()));
+        }
+        hints.push(Hint::Band(cx.record.node, cx.band.and_then(|band| self.band(cx, band))));
+    }
+
+    fn band(&self, cx: &Cx<'_>, band: Band) -> Option<BandHint> {
+        let word = capitalised(band.word);
         Some(match band.word {
-            "holds" if has_several_locks => BandHint::new(Hue::Green, &[&format!("Holds {lock}"), "Holds"]),
-            "holds" => BandHint::new(Hue::Green, &["Holds the lock", "Holds"]),
-            "waits for" => match self.watched.get(&cx.record.node) {
-                Some(ahead) => BandHint::new(Hue::Amber, &[&format!("Waits for {}", cx.ctx.name(*ahead)), "Waits"]),
-                None => BandHint::new(Hue::Amber, &["Waits"]),
-            },
+            "holds" | "waits for" => self.client_band(cx, band),
             "away" if self.connected.contains(&cx.record.node) => BandHint::new(Hue::Grey, &["Disconnected"]),
             "away" | "releases" | "gives up" => return None,
             "counter" => {
@@ -163,7 +195,10 @@ impl Hints {
             (TreeChange::Close { deleted, .. }, _) => self.queue.retain(|entry| !deleted.contains(&entry.path)),
             _ => return,
         }
-        let names: Vec<&str> = self.queue.iter().map(|entry| ctx.name(entry.client)).collect();
+        let is_shared =
+            |path: &str| tree::parse_queue_position(tree::node_name(path)).is_some_and(|position| position.shared);
+        let names: Vec<String> =
+            self.queue.iter().map(|entry| with_mode(ctx.name(entry.client), is_shared(&entry.path))).collect();
         let list = names.join(", ");
         let band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]);
         hints.push(Hint::GroupBand(0, (!names.is_empty()).then_some(band)));
@@ -174,7 +209,7 @@ impl Hints {
         if let Message::ToServer { says: ToServer::Request { op, .. }, .. } = message
             && let Op::Exists { path, watch: true } | Op::GetAndWatch { path } = op
             && let Some(ahead) = self.queue.iter().find(|entry| entry.path == *path)
-            && let Some(band) = cx.band.filter(|band| band.word == "waits for")
+            && let Some(band) = cx.band.filter(|band| matches!(band.word, "holds" | "waits for"))
         {
             self.watched.insert(cx.record.node, ahead.client);
             hints.push(Hint::Band(cx.record.node, self.band(cx, band)));
@@ -211,11 +246,10 @@ impl DiagramHints<ZkLock> for Hints {
             Some(Note::Session { client, event: SessionEvent::Expired, .. }) if self.expired.insert(*client) => {
                 hints.push(Hint::Callout(format!("{}’s session expires", cx.ctx.name(*client))));
             }
-            Some(Note::Lock(lock)) if lock.status != LockStatus::Waiting => {
+            Some(Note::Lock(lock)) => self.track_lock(cx, lock, hints),
+            _ if cx.record.kind == RecordKind::Crash => {
+                self.claims.remove(&node);
                 self.watched.remove(&node);
-                if lock.status == LockStatus::Lost {
-                    hints.push(Hint::Callout("Lock lost".into()));
-                }
             }
             _ => {}
         }

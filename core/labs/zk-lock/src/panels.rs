@@ -167,13 +167,16 @@ pub(super) fn band(process: &ProcessView<'_, ZkLock>) -> Option<Band> {
     Some(Band { word: "counter", number: u32::try_from(file.counter).ok(), tone: 5, ..Band::default() })
 }
 
-/// Shows a held lock if there is one, otherwise the first pending attempt.
+/// Shows the held locks if there are any, otherwise the first pending attempt.
 fn client_band(client: &Client) -> Option<Band> {
     let number = |seq: i64| u32::try_from(seq).ok();
     let lock = |path: &Path| InlineString::new(tree::node_name(path));
     let mut held = client.locks.values().filter(|a| a.is_held());
     if let Some((attempt, node)) = held.find_map(|a| Some((a, a.node.as_ref()?))) {
-        return Some(Band { word: "holds", about: lock(&attempt.path), number: number(node.seq), tone: 2 });
+        let others = held.map(|other| &other.path).filter(|path| **path != attempt.path);
+        let number = number(node.seq).filter(|_| others.clone().next().is_none());
+        let about = InlineString::list([&attempt.path].into_iter().chain(others).map(|path| tree::node_name(path)));
+        return Some(Band { word: "holds", about, number, tone: 2 });
     }
     if let Some(attempt) = client.locks.values().next() {
         let number = attempt.node.as_ref().and_then(|node| number(node.seq));

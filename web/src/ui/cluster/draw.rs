@@ -15,6 +15,7 @@ use lightcone_core::diagram::{LINK_LAYER, message_style_index};
 use lightcone_core::spec::Delay;
 use lightcone_core::trace::frame::{LinkFrame, ProcessFrame, Status};
 use lightcone_core::trace::hints::Hue;
+use lightcone_model::descriptions::cluster_label;
 use lightcone_model::session::Session;
 use yew::prelude::*;
 
@@ -136,8 +137,7 @@ impl ClusterPicture<'_> {
         let hue = hue_class(band.map_or(Hue::Black, |(_, hue)| hue));
         let (connector, badges) = badges::render_badges(p, node_box, placer, (self.size.0 / 2.0, self.centre_y()));
         let state = match p.status {
-            // The diagram has the details after the comma.
-            Status::Up => band.and_then(|(words, _)| words.split(", ").next()).map(String::from),
+            Status::Up => band.map(|(words, _)| cluster_label(self.session.run(), words).to_string()),
             status => Some(capitalised(status.name())),
         };
         let position = state.as_ref().and_then(|w| {

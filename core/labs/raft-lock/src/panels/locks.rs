@@ -87,8 +87,11 @@ struct WaitGraphData {
 impl WaitGraphData {
     fn from_deadlock(ctx: &Ctx, last_deadlock: &Deadlock) -> WaitGraphData {
         let Deadlock { index, victim, members, edges: waits, ages } = last_deadlock.clone();
-        let reason =
-            if members.contains(&victim) { "as it is the youngest" } else { "although it is not in the cycle" };
+        let reason = if members.contains(&victim) {
+            "as it is the youngest in the cycle: its transaction started last"
+        } else {
+            "although it is not in the cycle"
+        };
         let description = format!("Entry {index} closed a cycle: {} was aborted, {reason}.", ctx.name(victim));
         WaitGraphData { description, edges: waits, cycle: members, victim: Some(victim), ages }
     }
@@ -103,11 +106,11 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     // Draw no nodes if no client is waiting.
     let clients: Vec<NodeId> = if data.edges.is_empty() { Vec::new() } else { data.ages.keys().copied().collect() };
     let node = |client: &NodeId| {
-        let age = data.ages[client];
+        let start = format!("since entry {}", data.ages[client]);
         let (mark, description) = match data.victim {
-            Some(victim) if victim == *client => (Highlight::Bad, format!("age {age}, victim")),
-            _ if data.cycle.contains(client) => (Highlight::Held, format!("age {age}")),
-            _ => (Highlight::Plain, format!("age {age}")),
+            Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),
+            _ if data.cycle.contains(client) => (Highlight::Held, start),
+            _ => (Highlight::Plain, start),
         };
         let tone = Some((client % 7) as u8);
         let why = data.edges.iter().any(|wait| wait.waiter == *client).then_some(Topic::Waiting.about(*client, 0));

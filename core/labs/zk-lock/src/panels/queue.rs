@@ -157,7 +157,8 @@ fn describe_attempt(node: &LockNode<'_>, attempt: &LockAttempt, nodes: &[LockNod
     match (&attempt.phase, &attempt.node) {
         (AttemptPhase::Held, Some(held)) if attempt.is_held() => {
             let word = format!("{}{}", if is_shared { "Shares" } else { "Holds" }, hold_count_suffix(attempt));
-            (Chip::new(word, ChipStyle::Soft, Hue::Green), Chip::text(format!("Token {}", held.token)))
+            let hue = if is_shared { Hue::Blue } else { Hue::Green };
+            (Chip::new(word, ChipStyle::Soft, hue), Chip::text(format!("Token {}", held.token)))
         }
         _ if attempt.end.is_some() => {
             (Chip::new("Leaves", ChipStyle::Soft, Hue::Grey), Chip::muted("Deletes its node"))

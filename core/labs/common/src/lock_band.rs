@@ -1,0 +1,35 @@
+//! The band of a client that holds or waits for locks.
+
+use lightcone_trace::hints::{BandHint, Hue};
+
+/// With more locks, a band only counts them.
+const NAMED_LOCKS_MAX: usize = 3;
+
+/// A name with its mode. Exclusive is the default, so it goes without saying.
+pub fn with_mode(name: &str, is_shared: bool) -> String {
+    if is_shared { format!("{name} (shared)") } else { name.into() }
+}
+
+/// The band for the locks that a client holds and what it waits for, each as a name and whether the mode is shared.
+pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Option<BandHint> {
+    let awaited = awaited.map(|(name, is_shared)| (with_mode(name, is_shared), with_mode("Waits", is_shared)));
+    let names: Vec<String> = held.iter().map(|(name, is_shared)| with_mode(name, *is_shared)).collect();
+    let shared_count = held.iter().filter(|(_, is_shared)| *is_shared).count();
+    let holds = names.split_last().map(|(last, others)| match (names.len(), shared_count) {
+        (1, _) => format!("Holds {last}"),
+        (..=NAMED_LOCKS_MAX, _) => format!("Holds {} and {last}", others.join(", ")),
+        (count, 0) => format!("Holds {count} locks"),
+        (count, _) => format!("Holds {count} locks ({shared_count} shared)"),
+    });
+    let mut band = match (holds, awaited) {
+        (None, None) => return None,
+        (Some(holds), None) if shared_count == held.len() => BandHint::new(Hue::Blue, &[&holds, "Shares"]),
+        (Some(holds), None) => BandHint::new(Hue::Green, &[&holds, "Holds"]),
+        (None, Some((name, short))) => BandHint::new(Hue::Amber, &[&format!("Waits for {name}"), &short, "Waits"]),
+        (Some(holds), Some((name, _))) => {
+            BandHint::new(Hue::Amber, &[&format!("{holds}, waits for {name}"), &format!("Waits for {name}"), "Waits"])
+        }
+    };
+    band.wordings.dedup();
+    Some(band)
+}
