@@ -192,6 +192,7 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
     let repaired = repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     let scenario = labs::parse(&repaired.text).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     warn_about(name, repaired.notes);
+    warn_about(name, scenario.warnings());
     Ok(scenario)
 }
 

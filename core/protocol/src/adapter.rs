@@ -497,6 +497,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::situations(&self.ctx, &TypedState::downcast(protocol_state).process_views())
     }
 
+    fn setup_warnings(&self) -> Vec<String> {
+        P::setup_warnings(&self.ctx)
+    }
+
     fn outlook(&self, link: LinkSettings) -> Option<TimingAdvice> {
         P::timing_advice(&self.ctx, link)
     }

@@ -255,6 +255,10 @@ pub trait DynProtocol: DynClone {
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable>;
     /// The one-click situations offered in this state.
     fn situations(&self, protocol_state: &dyn DynState) -> Vec<Situation>;
+    /// See [`Presentation::setup_warnings`](crate::Presentation::setup_warnings).
+    fn setup_warnings(&self) -> Vec<String> {
+        Vec::new()
+    }
     /// Predicts how the settings behave on links with this rule.
     fn outlook(&self, link: LinkSettings) -> Option<TimingAdvice>;
     /// The metrics of the lab and its checks.

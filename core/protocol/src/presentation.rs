@@ -159,6 +159,11 @@ pub trait Presentation: Protocol {
         Vec::new()
     }
 
+    /// Clauses about settings that are valid but probably a mistake.
+    fn setup_warnings(_ctx: &Context<Self>) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Predicts how the settings behave on links with this rule.
     fn timing_advice(ctx: &Context<Self>, link: LinkSettings) -> Option<TimingAdvice> {
         Self::outlook(ctx, link)

@@ -188,6 +188,18 @@ impl Scenario {
         Ok(scenario)
     }
 
+    /// Clauses about settings that are valid but probably a mistake. Those of a built-in scenario are intended.
+    pub fn warnings(&self) -> Vec<String> {
+        let warnings = self.lab.machine(&self.setup).map(|machine| machine.setup_warnings()).unwrap_or_default();
+        let mut builtins =
+            self.lab.spec().scenarios.iter().flat_map(|builtin| Scenario::parse(&builtin.json(), &[self.lab]));
+        if warnings.is_empty() || builtins.any(|builtin| builtin.setup.fields == self.setup.fields) {
+            Vec::new()
+        } else {
+            warnings
+        }
+    }
+
     /// Creates the machine for a new run.
     ///
     /// # Panics

@@ -106,7 +106,7 @@ impl Link {
 }
 
 /// Joins the sentences that are present.
-pub(crate) fn join_sentences(parts: [Option<String>; 2]) -> Option<String> {
+pub(crate) fn join_sentences(parts: impl IntoIterator<Item = Option<String>>) -> Option<String> {
     let all: Vec<String> = parts.into_iter().flatten().collect();
     (!all.is_empty()).then(|| all.join(" "))
 }

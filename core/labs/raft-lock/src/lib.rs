@@ -529,6 +529,11 @@ impl Presentation for RaftLock {
         situations::situations(ctx, processes)
     }
 
+    fn setup_warnings(ctx: &Ctx) -> Vec<String> {
+        let voters = Log::default().config_at(ctx, 0).voters.count_ones() as usize;
+        setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters]).into_iter().collect()
+    }
+
     fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
         Some(situations::timing_advice(&ctx.setup, link))
     }

@@ -1,6 +1,6 @@
 //! Builds settings, processes and requests from validated fields.
 
-mod initial_state;
+pub(super) mod initial_state;
 
 use super::client::Job;
 use super::locks::{DeadlockPolicy, LockSettings, Mode};

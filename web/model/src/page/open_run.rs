@@ -54,6 +54,7 @@ impl Page {
                     self.notices.info("Your previous run is saved. Press Undo to return to it.".into());
                     self.notices.add_button(UNDO_BUTTON);
                 }
+                self.warn_about_setup();
             }
             Err(e) => self.notices.error(format!("The scenario cannot be opened. {e}")),
         }
@@ -94,6 +95,7 @@ impl Page {
         self.notices.dismiss();
         guide::leave(self);
         self.open_in_new_history_entry(session, "start a new run".into());
+        self.warn_about_setup();
         if self.store.read().can_draw() {
             actions::handle_draw_command(self, DrawCommand::Toggle);
         } else if self.store.read().run().scenario().acts.is_empty() {
@@ -127,5 +129,11 @@ impl Page {
         self.notices
             .info("This setting applies from the start, so the run was restarted. Your previous run is saved.".into());
         self.notices.add_button(UNDO_BUTTON);
+        self.warn_about_setup();
+    }
+
+    fn warn_about_setup(&mut self) {
+        let warnings = self.store.read().scenario().warnings();
+        self.notices.add_warnings(warnings.iter().map(|warning| to_sentence(warning)).collect());
     }
 }

@@ -6,6 +6,7 @@ use super::notices::SAVE_FILE_BUTTON;
 use super::{Message, Page};
 use crate::branches::SavedSession;
 use crate::controllers::{documents, export, guide, program};
+use crate::log_viewer::to_sentence;
 use crate::platform::{Guard, HistoryEntryId, Platform};
 use crate::session::{Session, UndoHistory, default_scenario, landing_session};
 use crate::share_link::{self, Link, LinkTarget, join_sentences};
@@ -301,8 +302,9 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
     Some(match &link.target {
         LinkTarget::Run(text) => match labs::parse(text) {
             Ok(scenario) => {
+                let setup_warning = scenario.warnings().first().map(|warning| to_sentence(warning));
                 let (session, warning) = Session::from_link(scenario, &link);
-                Ok((session, join_sentences([damage_warning, warning])))
+                Ok((session, join_sentences([damage_warning, setup_warning, warning])))
             }
             Err(e) => fall_back_to_lab(share_link::lab_id_in_json(text), &format!("The link cannot be opened. {e}")),
         },

@@ -1,11 +1,13 @@
 //! Initial terms, votes, logs and commit indices, for exercises such as Figures 7 and 8.
 //!
-//! States that Raft cannot reach are rejected, because they would violate the rules before the run starts.
+//! States that would violate the rules before the run starts are rejected. An impossible election only gets a warning,
+//! because exercises ask about such logs.
 
 use lightcone_base::json::{InputError, JsonValue, Payload};
 use lightcone_protocol::InvalidValue;
 use lightcone_spec::Values;
 use lightcone_trace::NodeId;
+use std::collections::BTreeMap;
 
 /// Maximum length of an initial log.
 const LOG_ENTRIES_MAX: usize = 1_000;
@@ -24,8 +26,18 @@ pub(crate) struct InitialState {
 
 impl InitialState {
     fn last_term_and_index(&self) -> (u32, usize) {
-        (self.log.last().copied().unwrap_or(0), self.log.len())
+        log_end(&self.log)
     }
+
+    /// The entries of all terms before `term`.
+    fn log_before(&self, term: u32) -> &[u32] {
+        &self.log[..self.log.partition_point(|other| *other < term)]
+    }
+}
+
+/// A log's last term and index. The greater of two is more up to date (§5.4.1).
+fn log_end(log: &[u32]) -> (u32, usize) {
+    (log.last().copied().unwrap_or(0), log.len())
 }
 
 /// Reads the settings `logs`, `terms`, `votes` and `commits` of the initial voters. Other servers start empty.
@@ -152,4 +164,29 @@ fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
         }
     }
     Ok(())
+}
+
+/// Describes the first term whose leader no majority can have voted for (§5.4.1).
+pub(crate) fn impossible_election(states: &[InitialState]) -> Option<String> {
+    // A term's first entry follows the log with which its leader was elected.
+    let leader_logs: BTreeMap<u32, &[u32]> =
+        states.iter().flat_map(|state| state.log.iter().map(|term| (*term, state.log_before(*term)))).collect();
+    leader_logs.iter().find_map(|(&term, leader_log)| {
+        let may_have_voted = |voter: &InitialState| {
+            let log = voter.log_before(term);
+            // A later leader may have sent the newer entries after the vote, as in Figure 8.
+            let may_have_sent = |later| leader_logs.get(&later).is_none_or(|later_log| later_log.starts_with(log));
+            voter.term >= term && (log_end(log) <= log_end(leader_log) || (term + 1..=voter.term).any(may_have_sent))
+        };
+        let others = (1..).zip(states).filter(|(_, voter)| !may_have_voted(voter));
+        let others: Vec<String> = others.map(|(number, _)| format!("S{number}")).collect();
+        let (last, rest) = others.split_last().filter(|_| 2 * others.len() >= states.len())?;
+        let names = if rest.is_empty() { last.clone() } else { format!("{} and {last}", rest.join(", ")) };
+        let holder = states.iter().position(|state| state.log.contains(&term))? + 1;
+        Some(format!(
+            "in setup.logs, no majority could have elected a leader of term {term} with the log that S{holder} has before \
+             entry {}, because {names} cannot have voted for it",
+            leader_log.len() + 1
+        ))
+    })
 }
