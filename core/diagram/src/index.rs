@@ -357,10 +357,14 @@ impl DiagramIndex {
 
     /// The longest wording and the colour of a process's band, just before the record at `position`.
     pub fn drawn_band(&self, node: NodeId, position: RecordId) -> Option<(&str, lightcone_trace::hints::Hue)> {
-        let start =
-            self.hints.bands(node.into(), &(position..position)).last().filter(|start| start.record < position)?;
-        let band = start.band.as_ref()?;
+        let band = self.band_hint(node, position)?;
         Some((band.wordings.first()?, band.hue))
+    }
+
+    /// Like [`DiagramIndex::drawn_band`], with all wordings.
+    pub fn band_hint(&self, node: NodeId, position: RecordId) -> Option<&lightcone_trace::hints::BandHint> {
+        let starts = self.hints.bands(node.into(), &(position..position));
+        starts.last().filter(|start| start.record < position)?.band.as_deref()
     }
 
     /// The name that is written beside an event, such as `a3`.

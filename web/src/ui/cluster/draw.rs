@@ -132,22 +132,18 @@ impl ClusterPicture<'_> {
     pub(super) fn render_process(&self, i: usize, placer: &mut LabelPlacer, on_key: Callback<KeyboardEvent>) -> Html {
         let (p, node_box) = (&self.session.frame().processes[i], &self.boxes[i]);
         let (hw, hh) = node_box.half_size;
-        let band = self.session.index().drawn_band(i as u16, self.session.run().position());
-        let band = band.filter(|(_, hue)| !matches!(hue, Hue::Grey | Hue::Black));
-        let hue = hue_class(band.map_or(Hue::Black, |(_, hue)| hue));
+        let band = self.session.index().band_hint(i as u16, self.session.run().position());
+        let band = band.filter(|band| !matches!(band.hue, Hue::Grey | Hue::Black));
+        let hue = hue_class(band.map_or(Hue::Black, |band| band.hue));
         let (connector, badges) = badges::render_badges(p, node_box, placer, (self.size.0 / 2.0, self.centre_y()));
-        let state = match p.status {
-            Status::Up => band.map(|(words, _)| cluster_label(self.session.run(), words).to_string()),
-            status => Some(capitalised(status.name())),
-        };
-        let position = state.as_ref().and_then(|w| {
-            placer.place_text(
-                w,
-                self.sizes.label_font_px,
-                label_candidates(node_box, w, self.sizes.label_font_px, (self.size.0 / 2.0, self.centre_y())),
-            )
+        let status = [capitalised(p.status.name())];
+        let wordings = if p.status == Status::Up { band.map_or(&[][..], |band| &band.wordings) } else { &status };
+        let (font_px, centre) = (self.sizes.label_font_px, (self.size.0 / 2.0, self.centre_y()));
+        let state = wordings.iter().find_map(|words| {
+            let label = cluster_label(self.session.run(), words);
+            let (x, y) = placer.place_text(label, font_px, label_candidates(node_box, label, font_px, centre))?;
+            Some(((x - node_box.centre.0, y - node_box.centre.1), label))
         });
-        let at = position.map(|(x, y)| (x - node_box.centre.0, y - node_box.centre.1));
         let disc = |class: &'static str| {
             html! { <rect {class} x={format_number(-hw)} y={format_number(-hh)} width={format_number(2.0 * hw)} height={format_number(2.0 * hh)} rx={format_number(hh)} /> }
         };
@@ -160,7 +156,7 @@ impl ClusterPicture<'_> {
                 { disc("disc") }
                 if p.status == Status::Paused { { disc("paused-ground") } }
                 { svg_text("name", (0.0, self.sizes.name_font_px * 0.35), self.sizes.name_font_px, &p.name) }
-                if let (Some(at), Some(label)) = (at, &state) { { svg_text("state", at, self.sizes.label_font_px, label) } }
+                if let Some((at, label)) = state { { svg_text("state", at, self.sizes.label_font_px, label) } }
                 if p.waiting > 0 {
                     <circle class="badge" cx={format_number(hw - 2.0)} cy={format_number(1.0 - hh)} r="8" />
                     { svg_text("badge-text", (hw - 2.0, 4.6 - hh), 10.5, &p.waiting.to_string()) }
