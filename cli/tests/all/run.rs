@@ -1,6 +1,8 @@
 //! The command-line program as scripts see it: what goes to standard output, and the exit status.
 
-use crate::common::{lightcone, lightcone_command, lightcone_with_stdin, stderr, stdout, stdout_json, temp_path};
+use crate::common::{
+    lightcone, lightcone_command, lightcone_with_stdin, stderr, stdout, stdout_json, temp_file, temp_path,
+};
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::BuiltinScenario;
 use serde_json::Value;
@@ -308,4 +310,13 @@ fn a_programs_scenario_without_an_end_runs_until_it_has_settled() {
     let result = stdout_json(&lightcone(&["run", &file, "--scenario", "late"]));
     assert!(result["state"]["new3"].to_string().contains("[6, 6, 1]"), "{}", result["state"]["new3"]);
     assert_eq!(result["not_checked"], serde_json::json!([]));
+}
+
+#[test]
+fn impossible_raft_logs_run_with_a_warning() {
+    let scenario = r#"{"format": "lightcone/1", "lab": "raft-lock",
+        "setup": {"servers": 3, "logs": {"S1": [1, 1], "S2": [1, 1], "S3": [1, 2]}}}"#;
+    let output = lightcone(&["run", &temp_file("impossible-logs.json", scenario)]);
+    assert!(output.status.success());
+    assert!(stderr(&output).contains("no majority could have elected a leader of term 2"), "{}", stderr(&output));
 }

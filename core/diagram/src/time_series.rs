@@ -105,7 +105,9 @@ impl BucketSamples {
                     }
                 }
                 // Duplicates do not count as waiting.
-                (RecordKind::Receive, Some(item)) if !delivered.contains(&(node, item)) => {
+                (RecordKind::Receive, Some(item))
+                    if !delivered.contains(&(node, item)) && !run.discards_item(record) =>
+                {
                     queues[usize::from(node)].entry(item).or_default().get_or_insert(at_us);
                 }
                 (RecordKind::Deliver, Some(item)) => {
@@ -166,7 +168,7 @@ pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let s = BucketSamples::collect(run, run.position(), end_us);
     let lines = vec![ChartLine::new("sent", s.per_second(&s.sent)), ChartLine::new("lost", s.per_second(&s.lost))];
     let mut charts = vec![Chart { title: "Messages", unit: "/s", lines, bars: false }];
-    if s.delivered.iter().any(|&n| n > 0) {
+    if s.delivered.iter().chain(s.longest_queue.iter().flatten()).any(|&n| n > 0) {
         charts.extend(s.delivery_charts());
     }
     charts.extend(lab_charts(run, end_us));

@@ -411,6 +411,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::item_delivered(self.note(note))
     }
 
+    fn discards_item(&self, note: NoteId) -> bool {
+        P::discards_item(self.note(note))
+    }
+
     fn milestone(&self, note: NoteId) -> Option<&'static str> {
         P::milestone(self.note(note))
     }
@@ -507,8 +511,8 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn metrics(&self, protocol_state: &dyn DynState, now_us: u64) -> Vec<(&'static str, u64)> {
         let typed_state = TypedState::<P>::downcast(protocol_state);
-        let mut metrics = P::metrics(&self.ctx, &typed_state.process_views(), now_us);
-        metrics.extend(typed_state.meter.iter().flat_map(|meter| meter.metrics(now_us)));
+        let mut metrics = typed_state.meter.as_ref().map_or_else(Vec::new, |meter| meter.metrics(now_us));
+        metrics.extend(P::metrics(&self.ctx, &typed_state.process_views(), now_us));
         metrics.extend(typed_state.checks.iter().flat_map(|rule_check| rule_check.check.counts()));
         metrics
     }

@@ -195,6 +195,10 @@ pub trait DynProtocol: DynClone {
     /// The application message that a note reports as delivered.
     fn item_delivered(&self, note: NoteId) -> Option<(NodeId, u64)>;
 
+    /// See [`Presentation::discards_item`](crate::Presentation::discards_item).
+    fn discards_item(&self, _note: NoteId) -> bool {
+        false
+    }
     /// See [`Presentation::milestone`](super::Presentation::milestone).
     fn milestone(&self, note: NoteId) -> Option<&'static str>;
     /// The note's samples for the lab's series.

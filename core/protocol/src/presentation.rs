@@ -98,6 +98,11 @@ pub trait Presentation: Protocol {
         None
     }
 
+    /// Whether a `receive` record's application message is discarded, so that it joins no hold-back queue.
+    fn discards_item(_note: &Self::Note) -> bool {
+        false
+    }
+
     /// A short name for a notable event, such as a rejected write or a deadlock. The first occurrence of each is a key
     /// moment of the run.
     fn milestone(_note: &Self::Note) -> Option<&'static str> {

@@ -97,6 +97,11 @@ impl Run {
         }
     }
 
+    /// Whether a receive discards its application message.
+    pub fn discards_item(&self, record: &Record) -> bool {
+        self.store.note(record).is_some_and(|note| self.store.machine.discards_item(note))
+    }
+
     /// A record's samples for the lab's series. It may read all earlier records, so prefer [`Run::timed_samples`].
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
         let (metered, _) = self.store.machine.replay_meter(self.store.records(), id + 1, self.trace().record(id).at_us);

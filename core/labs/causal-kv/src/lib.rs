@@ -357,6 +357,10 @@ impl Presentation for CausalKv {
         }
     }
 
+    fn discards_item(note: &Note) -> bool {
+        matches!(note, Note::Arrived { fate, .. } if fate.duplicates > 0)
+    }
+
     fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
         match note {
             Note::Applied { version, .. } => Some((version.origin, version.seq.into())),

@@ -406,6 +406,10 @@ impl Presentation for CausalMulticast {
         message.multicast_id()
     }
 
+    fn discards_item(note: &Note) -> bool {
+        matches!(note.event, EventKind::Received(_, ArrivalResult::Duplicate))
+    }
+
     fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
         match &note.event {
             EventKind::Delivered(message, _) => message.multicast_id(),

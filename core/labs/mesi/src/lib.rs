@@ -39,6 +39,7 @@ mod from_memory_trace;
 mod hints;
 mod labels;
 mod line;
+mod meter;
 mod note;
 mod panels;
 mod reasons;
@@ -426,8 +427,8 @@ impl Presentation for Mesi {
         panels::charts::samples(note)
     }
 
-    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
-        Some(Box::new(panels::charts::BusMeter::default()))
+    fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(meter::CacheMeter::new(ctx.setup.protocol())))
     }
 
     fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {

@@ -7,9 +7,9 @@ mod state_diagram;
 
 use super::bus::{Bus, BusPhase, OpenTransaction, TransactionLogEntry};
 use super::cache::CacheState;
-use super::labels::{join_cache_names, named_transition_counts, snoop_response_label};
+use super::labels::{join_cache_names, snoop_response_label};
 use super::line::Line;
-use super::{CacheStats, Ctx, LineContent, Mesi};
+use super::{Ctx, LineContent, Mesi};
 use lightcone_base::inline_string::InlineString;
 use lightcone_coherence::{Counters, LineState, Transaction};
 use lightcone_lab_common::labels::shorten;
@@ -342,43 +342,7 @@ fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
 pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u64) -> Vec<(&'static str, u64)> {
     let (caches, bus) = processes.split_at(ctx.setup.caches);
     let bus = bus[0].durable;
-    let mut total = CacheStats::default();
-    for process in caches {
-        total.counters.add(&process.durable.cache_stats.counters);
-        for (sum, more) in total
-            .transition_counts
-            .iter_mut()
-            .flatten()
-            .zip(process.durable.cache_stats.transition_counts.iter().flatten())
-        {
-            *sum += more;
-        }
-        let misses = process.durable.cache_stats.coherence_misses;
-        total.coherence_misses.total += misses.total;
-        total.coherence_misses.true_sharing += misses.true_sharing;
-        total.coherence_misses.false_sharing += misses.false_sharing;
-    }
-    let c = total.counters;
-    let mut metrics = vec![
-        ("reads", c.reads),
-        ("read_hits", c.reads - c.read_misses),
-        ("read_misses", c.read_misses),
-        ("writes", c.writes),
-        ("write_hits", c.writes - c.write_misses),
-        ("write_misses", c.write_misses),
-        ("hit_percent", percent(c.reads + c.writes - c.read_misses - c.write_misses, c.reads + c.writes)),
-        ("write_backs", c.write_backs),
-        ("cache_to_cache", c.cache_to_cache),
-        ("memory_transactions", c.memory),
-        ("interventions", c.interventions),
-        ("invalidations", c.invalidations),
-        ("flushes", c.flushes),
-        ("coherence_misses", total.coherence_misses.total),
-        ("true_sharing_misses", total.coherence_misses.true_sharing),
-        ("false_sharing_misses", total.coherence_misses.false_sharing),
-    ];
     let protocol = ctx.setup.protocol();
-    metrics.extend(named_transition_counts(protocol, &total));
     // Include the elapsed time of the open transaction.
     let open_us = bus.bus.open.as_ref().map_or(0, |open| now_us.saturating_sub(open.started_us));
     let busy_us = bus.bus_stats.busy_us + open_us;
@@ -388,7 +352,7 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u6
         .filter_map(cache_state_of)
         .map(|cache_state| cache_state.lines.valid_lines().count() as u64)
         .sum();
-    metrics.extend([
+    let mut metrics = vec![
         ("bus_rd", bus_rd),
         ("bus_rdx", bus_rdx),
         ("bus_upgr", bus_upgr),
@@ -400,7 +364,7 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u6
         ("cache_places", (ctx.setup.caches * ctx.setup.sets * ctx.setup.ways) as u64),
         ("memory_lines", bus.memory.len() as u64),
         ("memory_bytes", bus.memory.values().map(super::LineContent::size_bytes).sum()),
-    ]);
+    ];
     if protocol.writes_through() {
         metrics.push(("bus_wr", bus_wr));
     }
@@ -413,6 +377,6 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u6
     metrics
 }
 
-fn percent(part: u64, whole: u64) -> u64 {
+pub(super) fn percent(part: u64, whole: u64) -> u64 {
     (100 * part).checked_div(whole).unwrap_or(0)
 }

@@ -144,22 +144,8 @@ pub struct Disk {
     delivery_count: u32,
     /// Number of this client's latest request.
     last_request_number: u32,
-    metrics: MetricCounters,
     /// Consumer: how often each message was processed.
     processed: BTreeMap<Id, u32>,
-}
-
-/// Counters for the metrics, persisted with the process's writes.
-#[derive(Clone, Copy, Debug, Default)]
-struct MetricCounters {
-    /// Producer: confirmed messages.
-    produced: u64,
-    /// Broker: deliveries and refused acknowledgements.
-    delivered: u64,
-    acks_refused: u64,
-    /// Consumer: total time from `born_us` to arrival, summed over the `received` messages.
-    total_latency_us: u64,
-    received: u64,
 }
 
 /// An atomic batch of changes to the disk.
@@ -179,14 +165,10 @@ enum DiskChange {
     DeliveryMark(Rc<str>, Id, Delivery),
     Committed(Rc<str>, Rc<[Id]>),
     Delivered,
-    AckRefused,
     /// Deletes copies that are safe on other brokers.
     Dropped(Rc<str>, Rc<[Id]>),
     RequestNumber(u32),
-    Produced,
-    Received {
-        latency_us: u64,
-    },
+
     Processed(Id),
 }
 
@@ -385,7 +367,6 @@ impl Protocol for Queue {
             membership: MembershipTable::new(ctx.setup.brokers.count(), ctx.setup.initial_members),
             delivery_count: 0,
             last_request_number: 0,
-            metrics: MetricCounters::default(),
             processed: BTreeMap::new(),
         }
     }
@@ -450,11 +431,7 @@ impl Disk {
                 }
             }
             DiskChange::Committed(queue, ids) => self.committed.entry(queue).or_default().extend(ids.iter()),
-            DiskChange::Delivered => {
-                self.delivery_count += 1;
-                self.metrics.delivered += 1;
-            }
-            DiskChange::AckRefused => self.metrics.acks_refused += 1,
+            DiskChange::Delivered => self.delivery_count += 1,
             DiskChange::Dropped(queue, ids) => {
                 if let Some(log) = self.log.get_mut(&queue) {
                     log.retain(|id, _| !ids.contains(id));
@@ -462,11 +439,6 @@ impl Disk {
                 self.log.retain(|_, log| !log.is_empty());
             }
             DiskChange::RequestNumber(n) => self.last_request_number = self.last_request_number.max(n),
-            DiskChange::Produced => self.metrics.produced += 1,
-            DiskChange::Received { latency_us } => {
-                self.metrics.received += 1;
-                self.metrics.total_latency_us += latency_us;
-            }
             DiskChange::Processed(id) => *self.processed.entry(id).or_default() += 1,
         }
     }

@@ -1,10 +1,11 @@
 //! The views and charts of the Raft and MESI labs, and helpers that read any lab's.
 
-use crate::helpers::pause_at_ms;
+use crate::helpers::{assert_contains, pause_at_ms};
 use crate::tab::Tab;
 use lightcone_core::diagram::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
 use lightcone_model::command::Command;
+use lightcone_model::descriptions::cluster_label;
 use lightcone_model::export::QuickExport;
 
 pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
@@ -108,4 +109,24 @@ fn raft_has_charts_for_elections_commits_locks_and_leadership() {
         assert!(points(title) > 0, "{title}");
     }
     assert!(points("From append to commit") > 1);
+}
+
+#[test]
+fn impossible_raft_logs_open_with_a_warning() {
+    let scenario = r#"{"format": "lightcone/1", "lab": "raft-lock",
+        "setup": {"servers": 3, "logs": {"S1": [1, 1], "S2": [1, 1], "S3": [1, 2]}}}"#;
+    let mut tab = Tab::at_start("raft-lock", "intro");
+    tab.open_file("logs.json", scenario);
+    assert_contains(tab.notice(), "no majority could have elected a leader of term 2");
+    assert_eq!(tab.scenario()["setup"]["logs"]["S3"][1], 2);
+    assert_contains(Tab::open(&tab.share()).notice(), "no majority could have elected a leader of term 2");
+}
+
+#[test]
+fn the_cluster_view_leaves_out_only_the_term() {
+    let tab = Tab::at_start("raft-lock", "intro");
+    assert_eq!(cluster_label(tab.session().run(), "Leader, term 12"), "Leader");
+    for words in ["Holds x, term and z", "Holds x, waits for y"] {
+        assert_eq!(cluster_label(tab.session().run(), words), words);
+    }
 }

@@ -2,11 +2,8 @@
 
 use super::super::Note;
 use super::super::note::{ChangeCause, LineChange, ServedAccess, SharingKind};
-use crate::Mesi;
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
-use lightcone_protocol::{CheckContext, Meter};
 use lightcone_spec::{Aggregation, Sample, Series};
-use lightcone_trace::{Record, RecordId};
 
 const fn chart_line(title: &'static str, line: &'static str, unit: &'static str, aggregation: Aggregation) -> Series {
     Series { title, line, unit, fold: aggregation }
@@ -65,7 +62,7 @@ pub(crate) static SERIES: [Series; 36] = [
 const FIRST_HIT: usize = 0;
 const FIRST_MISS: usize = 2;
 const FIRST_TRANSACTION: usize = 5;
-const BUS_BUSY: usize = 9;
+pub(crate) const BUS_BUSY: usize = 9;
 const INVALIDATION: usize = 10;
 const INTERVENTION: usize = 11;
 const WRITE_BACK: usize = 12;
@@ -100,29 +97,6 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
             transaction.into_iter().chain([memory]).collect()
         }
         Note::Doubt { .. } | Note::Told(..) | Note::Waits { .. } => Vec::new(),
-    }
-}
-
-/// Reports the open transaction, which a fault can keep on the bus for the rest of the run.
-#[derive(Clone, Default)]
-pub(crate) struct BusMeter {
-    was_used: bool,
-    busy_since_us: Option<u64>,
-}
-
-impl Meter<Mesi> for BusMeter {
-    fn observe(&mut self, cx: &CheckContext<'_, Mesi>, _id: RecordId, record: &Record, _samples: &mut Vec<Sample>) {
-        match cx.history.note(record) {
-            Some(Note::Bus(bus)) if bus.started.is_some() => {
-                (self.was_used, self.busy_since_us) = (true, Some(record.at_us))
-            }
-            Some(Note::Bus(bus)) if bus.ended.is_some() => self.busy_since_us = None,
-            _ => {}
-        }
-    }
-
-    fn open_interval(&self, now_us: u64) -> Option<Sample> {
-        self.was_used.then_some(Sample { series: BUS_BUSY, value: now_us, of: self.busy_since_us.unwrap_or(now_us) })
     }
 }
 

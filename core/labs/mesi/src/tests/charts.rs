@@ -8,7 +8,6 @@ use lightcone_engine::Run;
 use lightcone_engine::explore::{random_scenario, run_and_settle};
 use lightcone_spec::{Aggregation, Sample, Setup};
 use lightcone_test_support::scaled_cases;
-use lightcone_trace::ActionTime;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Totals of the samples up to the cursor, by title and line. Levels without samples are omitted.
@@ -103,9 +102,7 @@ fn samples_match_counters_in_random_runs_with_faults() {
     let mut lost = 0;
     let runs = scaled_cases(200).max(40);
     for seed in 0..runs {
-        let mut scenario = random_scenario(lab, &Setup::default(), seed);
-        // A crash tied to a record can cut a step short, leaving counts that never appear in the trace.
-        scenario.acts.retain(|planned| matches!(planned.when, ActionTime::At(_)));
+        let scenario = random_scenario(lab, &Setup::default(), seed);
         let mut run = run_and_settle(scenario);
         lost += (0..run.trace().len()).filter(|id| run.data(*id).contains("\"why\":\"crash\"")).count();
         assert_samples_match_counters(&mut run, &format!("seed {seed}"));

@@ -315,7 +315,6 @@ fn on_ack(
             RequestResult::DuplicateAck
         }
         Err(refusal) => {
-            broker.input_writes.push(DiskChange::AckRefused);
             request_id.reply(BrokerReply::Acked(Err(refusal)), out);
             RequestResult::AckRefused(refusal)
         }

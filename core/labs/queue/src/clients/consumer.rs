@@ -186,7 +186,7 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
                 levels: Some((*depth, *lag)),
                 count: delivery.count,
             };
-            out.annotate_input(Some(arrival_note), Some(Write(vec![DiskChange::Received { latency_us }])));
+            out.annotate_input(Some(arrival_note), None);
             start_processing(ctx, consumer, item, *delivery, out);
         }
         (Some(JobPhase::Requesting(queue)), BrokerReply::Empty) => {

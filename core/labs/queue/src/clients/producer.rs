@@ -55,7 +55,6 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
                 return;
             };
             producer.broker.on_reply();
-            out.annotate_input(None, Some(Write(vec![DiskChange::Produced])));
             out.disarm(Timer::Retry);
             let id = Id { producer: producer.me, n: active_job.request_number };
             out.reply(active_job.request, Note::Replied(Box::new(ReplyNote::Produced { queue: active_job.queue, id })));

@@ -1,10 +1,10 @@
 //! The lab's metrics and time series.
 
 use crate::note::{DeliveryState, MoveReason, ReplyNote};
-use crate::{Ctx, Id, MessagePhase, MessageStage, Note, Queue, Ring, StoredMessage, as_broker};
+use crate::{BrokerReply, Ctx, Id, Message, MessagePhase, MessageStage, Note, Queue, Ring, StoredMessage, as_broker};
 use lightcone_protocol::{CheckContext, Meter, ProcessView};
 use lightcone_spec::{Aggregation, Sample, Series};
-use lightcone_trace::{NodeId, Record, RecordId};
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 const fn series(title: &'static str, line: &'static str, unit: &'static str, aggregation: Aggregation) -> Series {
@@ -45,9 +45,14 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
 /// Counts across brokers and consumers, which do not know what the others have delivered or processed.
 #[derive(Clone, Default)]
 pub(crate) struct QueueMeter {
+    produced: u64,
     delivered: BTreeSet<Id>,
     redeliveries: u64,
     processed: BTreeSet<Id>,
+    duplicates: u64,
+    arrivals: u64,
+    total_latency_us: u64,
+    acks_refused: u64,
     copies: BTreeMap<(NodeId, Id), MessageStage>,
 }
 
@@ -77,7 +82,21 @@ impl Meter<Queue> for QueueMeter {
                 self.redeliveries += 1;
                 samples.push(sample(6, 1));
             }
-            Some(Note::Processed { id, .. }) if !self.processed.insert(*id) => samples.push(sample(7, 1)),
+            Some(Note::Processed { id, .. }) if !self.processed.insert(*id) => {
+                self.duplicates += 1;
+                samples.push(sample(7, 1));
+            }
+            Some(Note::Replied(reply)) if matches!(**reply, ReplyNote::Produced { .. }) => self.produced += 1,
+            _ if record.kind == RecordKind::Send => {
+                let sent = (0..u32::from(record.count)).map(|i| cx.history.messages.at((record.message + i) as usize));
+                let refusals = sent
+                    .filter(|message| matches!(message, Message::Answer { answer: BrokerReply::Acked(Err(_)), .. }));
+                self.acks_refused += refusals.count() as u64;
+            }
+            Some(Note::Came { latency_us: Some(us), .. }) => {
+                self.arrivals += 1;
+                self.total_latency_us += us;
+            }
             // The shared store knows no ring.
             Some(Note::Booted(booted)) if cx.ctx.setup.brokers.has(record.node) => {
                 samples.push(sample(8, booted.balance_percent))
@@ -86,8 +105,18 @@ impl Meter<Queue> for QueueMeter {
         }
     }
 
-    fn metrics(&self, _now_us: u64) -> Vec<(&'static str, u64)> {
-        vec![("redelivered", self.redeliveries)]
+    fn metrics(&self, now_us: u64) -> Vec<(&'static str, u64)> {
+        let processed = self.processed.len() as u64 + self.duplicates;
+        vec![
+            ("produced", self.produced),
+            ("delivered", self.delivered.len() as u64 + self.redeliveries),
+            ("processed", processed),
+            ("processed_a_second", (processed * 1_000_000).checked_div(now_us).unwrap_or(0)),
+            ("delivery_us_mean", self.total_latency_us.checked_div(self.arrivals).unwrap_or(0)),
+            ("redelivered", self.redeliveries),
+            ("duplicates", self.duplicates),
+            ("acks_refused", self.acks_refused),
+        ]
     }
 }
 
@@ -112,37 +141,22 @@ fn delivery_state(item: &StoredMessage, processes: &[ProcessView<'_, Queue>], no
 }
 
 pub(crate) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], now_us: u64) -> Vec<(&'static str, u64)> {
-    let sum =
-        |value: fn(&crate::MetricCounters) -> u64| processes.iter().map(|s| value(&s.durable.metrics)).sum::<u64>();
-    let mut process_counts: BTreeMap<Id, u64> = BTreeMap::new();
-    for (id, n) in processes.iter().flat_map(|s| &s.durable.processed) {
-        *process_counts.entry(*id).or_default() += u64::from(*n);
-    }
     let queues: BTreeSet<_> = processes.iter().flat_map(|process| process.durable.log.keys()).collect();
     let items: Vec<StoredMessage> =
         queues.into_iter().flat_map(|queue| super::merged_messages(processes, queue).into_values()).collect();
     let in_phase = |phase| items.iter().filter(|item| item.phase == phase).count() as u64;
     let live = items.iter().filter(|item| item.phase == MessagePhase::Live);
     let in_state = |state| live.clone().filter(|item| delivery_state(item, processes, now_us) == state).count() as u64;
-    let processed: u64 = process_counts.values().sum();
-    let mean = |total: u64, count: u64| total.checked_div(count).unwrap_or(0);
     // Only a broker itself changes its status, and it keeps it through a crash.
     let is_member = |broker: &NodeId| processes[usize::from(*broker)].durable.membership.status(*broker).is_on_ring();
     let members = (0..ctx.setup.brokers.count() as NodeId).filter(is_member);
     let ring = Ring::new(0, ctx.setup.virtual_nodes, members.clone().map(|broker| (broker, ctx.name(broker))));
     vec![
-        ("produced", sum(|t| t.produced)),
-        ("delivered", sum(|t| t.delivered)),
-        ("processed", processed),
-        ("processed_a_second", mean(processed * 1_000_000, now_us)),
-        ("delivery_us_mean", mean(sum(|t| t.total_latency_us), sum(|t| t.received))),
         ("depth", in_state(DeliveryState::Ready)),
         ("in_flight", in_state(DeliveryState::InFlight)),
         ("lag", in_phase(MessagePhase::Live)),
         ("acked", in_phase(MessagePhase::Acked)),
         ("dead", in_phase(MessagePhase::Dead)),
-        ("duplicates", processed - process_counts.len() as u64),
-        ("acks_refused", sum(|t| t.acks_refused)),
         ("members", members.count() as u64),
         ("balance_percent", ring.balance_percent()),
     ]
