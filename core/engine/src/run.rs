@@ -40,6 +40,8 @@ pub struct Run {
     head: World,
     /// The state at the cursor; `None` if the cursor is at the head.
     cursor_world: Option<World>,
+    /// The position and time of the last seek by time. No event lies between the two.
+    sought: Option<(u32, u64)>,
     snapshots: Vec<World>,
     snapshot_interval: u32,
     applied_action_count: u32,
@@ -74,6 +76,7 @@ impl Run {
             discarded_hash: TraceHasher::new(),
             interruption: None,
             cursor_world: None,
+            sought: None,
             head,
             scenario,
         }
@@ -154,6 +157,7 @@ impl Run {
 
     /// Moves the cursor to just after the first `position` records, clamped to the available range.
     pub fn seek(&mut self, position: u32) {
+        self.sought = None;
         self.advance_head_to(u64::MAX, position);
         let position = position.min(self.head.record_count).max(self.first_position());
         if position == self.head.record_count && !self.head.unrecorded_progress {
@@ -181,11 +185,13 @@ impl Run {
         let goal = self.head.record_count.saturating_add(budget);
         let complete = self.head.now_us > at_us || !self.advance_head_to(at_us, goal);
         let position = self.store.trace.count_until(at_us);
+        let sought = complete.then_some((position, at_us));
         if position == self.head.record_count && self.head.now_us <= at_us {
-            self.cursor_world = None;
+            (self.cursor_world, self.sought) = (None, sought);
             return complete;
         }
         self.seek(position);
+        self.sought = sought;
         // If that time was discarded, the cursor is already past it.
         if let Some(mut world) = self.cursor_world.take_if(|world| world.record_count == position) {
             // Apply events that write no record, such as an arrival at a paused process.

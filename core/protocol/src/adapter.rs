@@ -510,8 +510,17 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn metrics(&self, protocol_state: &dyn DynState, now_us: u64) -> Vec<(&'static str, u64)> {
+        self.metrics_after_idling(protocol_state, now_us, now_us)
+    }
+
+    fn metrics_after_idling(
+        &self,
+        protocol_state: &dyn DynState,
+        now_us: u64,
+        idle_until_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         let typed_state = TypedState::<P>::downcast(protocol_state);
-        let mut metrics = typed_state.meter.as_ref().map_or_else(Vec::new, |meter| meter.metrics(now_us));
+        let mut metrics = typed_state.meter.as_ref().map_or_else(Vec::new, |meter| meter.metrics(idle_until_us));
         metrics.extend(P::metrics(&self.ctx, &typed_state.process_views(), now_us));
         metrics.extend(typed_state.checks.iter().flat_map(|rule_check| rule_check.check.counts()));
         metrics

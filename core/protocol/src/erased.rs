@@ -268,6 +268,15 @@ pub trait DynProtocol: DynClone {
     /// The metrics of the lab and its checks.
     fn metrics(&self, protocol_state: &dyn DynState, now_us: u64) -> Vec<(&'static str, u64)>;
 
+    /// Like [`DynProtocol::metrics`], with the lab's meter read at `idle_until_us`, after a time without events.
+    fn metrics_after_idling(
+        &self,
+        protocol_state: &dyn DynState,
+        now_us: u64,
+        _idle_until_us: u64,
+    ) -> Vec<(&'static str, u64)> {
+        self.metrics(protocol_state, now_us)
+    }
     /// Runs the checks on newly written records.
     fn observe(
         &self,

@@ -49,6 +49,8 @@ impl Comparison {
         let (spec, until_us) = (scenario.lab.spec(), scenario.until_us);
         let mut run = Run::new(scenario);
         run.seek_time(until_us, u32::MAX);
+        // Charts end at the last event.
+        run.seek_time(run.now_us(), u32::MAX);
         let expected = expected_values(&run).values;
         for series in spec.series {
             let prefix = format!("{}: {}", series.title, series.line);

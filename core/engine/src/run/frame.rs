@@ -94,7 +94,10 @@ impl Run {
 
     /// The lab's metrics at the cursor.
     pub fn metrics(&self) -> Vec<(&'static str, u64)> {
-        self.store.machine.metrics(&*self.cursor().protocol_state, self.now_us())
+        // A cluster that is down has no events, but its outage continues.
+        let sought_us = self.sought.filter(|(position, _)| *position == self.position()).map_or(0, |(_, us)| us);
+        let idle_until_us = sought_us.min(self.scenario.until_us).max(self.now_us());
+        self.store.machine.metrics_after_idling(&*self.cursor().protocol_state, self.now_us(), idle_until_us)
     }
 
     fn process_frame(&self, world: &World, index: usize) -> ProcessFrame {

@@ -30,7 +30,7 @@ pub(super) fn measure(trace: &[Event], expected: &mut Expected) {
     expected.count("connections_lost", ones(trace, |e| e["connection"] == "suspended"));
     expected.count(
         "requests_of_moved_sessions",
-        ones(trace, |e| e["word"] == "moved" && e.kind == "receive" && !e["op"].is_null()),
+        ones(trace, |e| e.sent().any(|message| message["data"]["word"] == "moved")),
     );
     let leaders = trace.iter().filter(|e| e["role"] == "leading" && e["serves"] == true);
     expected.count("leaders_established", leaders.map(|e| (&e.node, int(&e["epoch"]))).collect::<BTreeSet<_>>());
