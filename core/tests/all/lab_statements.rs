@@ -33,7 +33,7 @@ fn a_band_names_every_lock_and_its_mode() {
         let expected = [
             ("Holds x and y (shared)".into(), Hue::Green),
             ("Holds y (shared)".into(), Hue::Blue),
-            (format!("Holds z, waits for {awaited} (shared)"), Hue::Amber),
+            (format!("Holds z, waits (shared) for {awaited}"), Hue::Amber),
         ];
         assert_eq!(final_bands(lab, &requests), expected, "{lab}");
     }

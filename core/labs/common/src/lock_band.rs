@@ -1,5 +1,6 @@
 //! The band of a client that holds or waits for locks.
 
+use lightcone_base::format::capitalised;
 use lightcone_trace::hints::{BandHint, Hue};
 
 /// With more locks, a band only counts them.
@@ -12,7 +13,9 @@ pub fn with_mode(name: &str, is_shared: bool) -> String {
 
 /// The band for the locks that a client holds and what it waits for, each as a name and whether the mode is shared.
 pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Option<BandHint> {
-    let awaited = awaited.map(|(name, is_shared)| (with_mode(name, is_shared), with_mode("Waits", is_shared)));
+    // The mode follows the verb, because the name may be that of a client with another mode.
+    let awaited = awaited.map(|(name, is_shared)| format!("{} for {name}", with_mode("waits", is_shared)));
+    let list = held.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
     let names: Vec<String> = held.iter().map(|(name, is_shared)| with_mode(name, *is_shared)).collect();
     let shared_count = held.iter().filter(|(_, is_shared)| *is_shared).count();
     let holds = names.split_last().map(|(last, others)| match (names.len(), shared_count) {
@@ -21,15 +24,16 @@ pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Opti
         (count, 0) => format!("Holds {count} locks"),
         (count, _) => format!("Holds {count} locks ({shared_count} shared)"),
     });
-    let mut band = match (holds, awaited) {
+    let (hue, long, medium, short) = match (holds, awaited) {
         (None, None) => return None,
-        (Some(holds), None) if shared_count == held.len() => BandHint::new(Hue::Blue, &[&holds, "Shares"]),
-        (Some(holds), None) => BandHint::new(Hue::Green, &[&holds, "Holds"]),
-        (None, Some((name, short))) => BandHint::new(Hue::Amber, &[&format!("Waits for {name}"), &short, "Waits"]),
-        (Some(holds), Some((name, _))) => {
-            BandHint::new(Hue::Amber, &[&format!("{holds}, waits for {name}"), &format!("Waits for {name}"), "Waits"])
-        }
+        (Some(holds), None) if shared_count == held.len() => (Hue::Blue, holds, format!("Shares {list}"), "Shares"),
+        (Some(holds), None) => (Hue::Green, holds, format!("Holds {}", names.join(", ")), "Holds"),
+        (None, Some(waits)) => return Some(BandHint::new(Hue::Amber, &[&capitalised(&waits), "Waits"])),
+        (Some(holds), Some(waits)) => (Hue::Amber, format!("{holds}, {waits}"), capitalised(&waits), "Waits"),
     };
-    band.wordings.dedup();
-    Some(band)
+    Some(if medium.len() < long.len() {
+        BandHint::new(hue, &[&long, &medium, short])
+    } else {
+        BandHint::new(hue, &[&long, short])
+    })
 }

@@ -200,7 +200,9 @@ impl Hints {
         let names: Vec<String> =
             self.queue.iter().map(|entry| with_mode(ctx.name(entry.client), is_shared(&entry.path))).collect();
         let list = names.join(", ");
-        let band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]);
+        let without_modes = self.queue.iter().map(|entry| ctx.name(entry.client)).collect::<Vec<_>>().join(", ");
+        let mut band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list, &without_modes]);
+        band.wordings.dedup();
         hints.push(Hint::GroupBand(0, (!names.is_empty()).then_some(band)));
     }
 
