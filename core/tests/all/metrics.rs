@@ -78,9 +78,21 @@ impl Comparison {
     }
 }
 
+/// Firefly's transition from S to E, which no built-in scenario has.
+fn last_sharer_writes() -> Scenario {
+    parse_scenario(
+        r#"{"format": "lightcone/1", "lab": "mesi", "setup": {"protocol": "firefly"}, "until_ms": 900, "acts": [
+        {"at_ms": 1, "act": {"request": {"node": "C1", "op": "read", "args": {"key": "x"}}}},
+        {"at_ms": 2, "act": {"request": {"node": "C2", "op": "read", "args": {"key": "x"}}}},
+        {"at_ms": 400, "act": {"crash": {"node": "C2"}}},
+        {"at_ms": 500, "act": {"request": {"node": "C1", "op": "write", "args": {"key": "x", "value": 1}}}}]}"#,
+    )
+}
+
 /// Plays each selected scenario as it is, and with the faults, network and requests of some random runs added.
 fn compare(select: fn(std::ops::Range<usize>) -> Vec<usize>, random_runs: u64) -> Comparison {
     let mut comparison = Comparison::default();
+    comparison.add(last_sharer_writes(), "the last sharer writes");
     for &lab in LABS {
         for index in select(0..lab.spec().scenarios.len()) {
             let builtin = &lab.spec().scenarios[index];

@@ -7,7 +7,7 @@ use lightcone_trace::hints::{BandHint, Hue};
 const NAMED_LOCKS_MAX: usize = 3;
 
 /// A name with its mode. Exclusive is the default, so it goes without saying.
-pub fn with_mode(name: &str, is_shared: bool) -> String {
+fn with_mode(name: &str, is_shared: bool) -> String {
     if is_shared { format!("{name} (shared)") } else { name.into() }
 }
 

@@ -8,7 +8,7 @@ use super::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, 
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::short_name;
-use lightcone_lab_common::lock_band::{lock_band, with_mode};
+use lightcone_lab_common::lock_band::lock_band;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
@@ -195,14 +195,9 @@ impl Hints {
             (TreeChange::Close { deleted, .. }, _) => self.queue.retain(|entry| !deleted.contains(&entry.path)),
             _ => return,
         }
-        let is_shared =
-            |path: &str| tree::parse_queue_position(tree::node_name(path)).is_some_and(|position| position.shared);
-        let names: Vec<String> =
-            self.queue.iter().map(|entry| with_mode(ctx.name(entry.client), is_shared(&entry.path))).collect();
+        let names: Vec<&str> = self.queue.iter().map(|entry| ctx.name(entry.client)).collect();
         let list = names.join(", ");
-        let without_modes = self.queue.iter().map(|entry| ctx.name(entry.client)).collect::<Vec<_>>().join(", ");
-        let mut band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list, &without_modes]);
-        band.wordings.dedup();
+        let band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]);
         hints.push(Hint::GroupBand(0, (!names.is_empty()).then_some(band)));
     }
 
