@@ -47,9 +47,10 @@ fn commit_times(trace: &[Event]) -> Points {
         e.past(trace).find(|p| p.is("state", "role")).filter(|p| p["role"] == "leader" && p["term"] == e["term"])?;
         let entry = json!([e["index"], e["term"]]);
         let write = e.past(trace).find(|p| p.kind == "persist" && items(&p["entries"]).contains(&entry))?;
+        // A pause can delay the rest of a step, which keeps the time of its input.
+        let [append, commit] = [write, e].map(|effect| &trace[int(&effect.line["cause"]) as usize]);
         // With a switch, a second leader of the same term may have sent it.
-        let is_own = !trace[int(&write.line["cause"]) as usize].is("receive", "leader_commit");
-        is_own.then_some((e.at_us, e.at_us - write.at_us))
+        (!append.is("receive", "leader_commit")).then_some((e.at_us, commit.at_us - append.at_us))
     });
     commits.collect()
 }

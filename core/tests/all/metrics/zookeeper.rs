@@ -44,7 +44,9 @@ pub(super) fn measure(trace: &[Event], expected: &mut Expected) {
 /// A `lock` operation starts its attempt at once. The trace does not say when a file job does, so the client's own
 /// figure is used, which must lead to one of its inputs before it had a node.
 fn attempt_start_us(trace: &[Event], grant: &Event) -> u64 {
-    if let Some(reply) = trace.get(grant.id + 1).filter(|e| e.kind == "reply" && e["op"] == "lock") {
+    if let Some(reply) =
+        trace.get(grant.id + 1).filter(|e| e.kind == "reply" && e["op"] == "lock" && e["token"] == grant["token"])
+    {
         return trace[int(&reply["request"]) as usize].at_us;
     }
     let mut before_node = grant.past(trace).skip_while(|e| e["node"] != grant["node"]);
