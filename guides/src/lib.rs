@@ -3,6 +3,7 @@
 
 mod compat;
 mod dry_run;
+mod editions;
 pub mod glossary;
 mod guide;
 pub mod language;
@@ -49,11 +50,14 @@ pub fn guide_files() -> Result<Vec<(String, PathBuf)>, String> {
 
 /// Parses a guide and makes a dry run of it. Reports the first error of each step.
 ///
-/// Unlike [`dry_run()`], it does not run the tests of programming tasks, which would freeze the page.
+/// Unlike [`dry_run()`], it does not run the tests of programming tasks, which would freeze the page. If the
+/// guide only works with an earlier edition of a gallery program, the result loads that edition.
 pub fn check_guide(source: &str) -> Result<Guide, Vec<GuideError>> {
     let guide = Guide::parse(source)?;
-    dry_run::play_steps(&guide)?;
-    Ok(guide)
+    match dry_run::play_steps(&guide) {
+        Ok(_) => Ok(guide),
+        Err(errors) => editions::with_earlier_editions(&guide, errors.clone()).ok_or(errors),
+    }
 }
 
 /// Reads and checks a built-in guide. Errors name the file and line.

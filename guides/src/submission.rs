@@ -1,11 +1,13 @@
 //! A student's answer to an assignment. It holds runs and programs but no verdicts, so editing it cannot earn points.
 
+use crate::editions::{start_for, start_with_source};
 use crate::programming::first_scenario_json;
 use crate::task::{DiagramSelection, TaskCheck, TaskVerdict};
 use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, load_scenario, mail};
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::json::{InputError, JsonObject, JsonValue};
 use lightcone_engine::Run;
+use lightcone_labs::program::Edition;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{PROGRAM_KEY, Scenario, TESTS_KEY, UNTIL_US_DEFAULT};
 use std::collections::BTreeSet;
@@ -100,7 +102,8 @@ impl SavedRun {
         o.list("cut", self.selection.cut.iter().map(u32::to_string)).end()
     }
 
-    /// Parses the scenario, unless it has another lab or program than the task's `start`.
+    /// Parses the scenario, unless it has another lab or program than the task's `start`. All editions of a
+    /// gallery program count as the same program.
     pub fn load(&self, start: &Scenario) -> Result<Solution, String> {
         if !self.has_same_lab_and_program(start).map_err(damaged_message)? {
             return Err("The lab or program was changed.".into());
@@ -112,7 +115,9 @@ impl SavedRun {
     fn has_same_lab_and_program(&self, start: &Scenario) -> Result<bool, InputError> {
         let (mut scenario, spec) = (JsonValue::parse(&self.scenario)?.object()?, start.lab.spec());
         let source = self.setup_text(PROGRAM_KEY)?;
-        let has_source = source.is_none_or(|source| spec.program.is_some_and(|program| program.source == source));
+        let has_source = source.is_none_or(|source| {
+            spec.program.is_some_and(|program| program.source == source) || start_with_source(start, &source).is_some()
+        });
         // Tests are Python too, and loading the scenario would run them.
         let has_tests = self.setup_text(TESTS_KEY)?.as_deref() == spec.program.and_then(|program| program.tests);
         Ok(scenario.need("lab")?.string()? == spec.id && has_source && has_tests)
@@ -129,6 +134,10 @@ impl SavedRun {
         let mut solution = self.load(start)?;
         // Do not simulate a scenario that cannot count.
         check.rejection_reason(start, &solution.scenario).map_or(Ok(()), Err)?;
+        // The dry run rules this out for one edition only.
+        if Edition::of(start).is_some() && is_solved_by_playing(check, &start_for(start, &solution.scenario)) {
+            return Err("The answer uses an edition of the program that solves the task without any action.".into());
+        }
         let mut run = Run::new(solution.scenario.clone());
         run.seek(self.events);
         let until_us = &mut solution.scenario.until_us;
@@ -147,6 +156,12 @@ impl SavedRun {
         let scenario = load_scenario(&first_scenario_json(&source, task.tests).map_err(|e| e.to_string())?)?;
         Ok(Solution { scenario, events: 0, selection: DiagramSelection::default() })
     }
+}
+
+fn is_solved_by_playing(check: &TaskCheck, start: &Scenario) -> bool {
+    let mut run = Run::new(start.clone());
+    run.seek_time(start.until_us, RECORDS_MAX);
+    check.evaluate(start, &run, &DiagramSelection::default()) == TaskVerdict::Solved
 }
 
 fn damaged_message(error: InputError) -> String {

@@ -2,6 +2,7 @@
 
 use crate::LocatedCommand;
 use crate::RECORDS_MAX;
+use crate::editions::start_for;
 use crate::guide::check_known_name;
 use crate::language::EventRef;
 use lightcone_base::clock::Relation;
@@ -93,6 +94,7 @@ impl TaskCheck {
 
     /// Why a scenario cannot count, whatever happens in it.
     pub(crate) fn rejection_reason(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
+        let start = &*start_for(start, scenario);
         if self.is_start_fixed
             && self.condition != TaskCondition::Tests
             && let Some(part) = first_changed_part(start, scenario)
@@ -118,14 +120,14 @@ fn added_actions<'a>(start: &'a Scenario, scenario: &'a Scenario) -> impl Iterat
 
 /// The number of actions added to `start`. Each request of a workload counts.
 pub fn actions_used(start: &Scenario, scenario: &Scenario) -> u64 {
-    added_actions(start, scenario)
+    added_actions(&start_for(start, scenario), scenario)
         .map(|action| if let Action::Workload(workload) = action { workload.count } else { 1 })
         .sum()
 }
 
 /// Whether `scenario` only adds actions to `start`.
 pub fn only_adds_actions(start: &Scenario, scenario: &Scenario) -> bool {
-    first_changed_part(start, scenario).is_none()
+    first_changed_part(&start_for(start, scenario), scenario).is_none()
 }
 
 /// The first part of `start` that `scenario` does not keep. Titles, end times and display settings do not matter.

@@ -4,8 +4,8 @@ use crate::input::read_text;
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{Failure, escape_controls, file_error, input_error, warn};
 use lightcone_core::base::format::pluralize;
-use lightcone_guides::language::Answer;
-use lightcone_guides::{Guide, GuideError, dry_run, link_packing};
+use lightcone_guides::language::{Answer, StepCommand};
+use lightcone_guides::{Guide, GuideError, LocatedCommand, check_guide, dry_run, link_packing};
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Args)]
@@ -52,9 +52,29 @@ pub(super) fn read_and_check(path: &Path) -> Result<(Guide, Vec<Option<Answer>>)
         lines.for_each(warn);
         input_error(last)
     };
-    let guide = Guide::parse(&read_text(path)?).map_err(report)?;
+    let text = read_text(path)?;
+    let written = Guide::parse(&text).map_err(report)?;
+    let errors = match dry_run(&written) {
+        Ok(answers) => return Ok((written, answers)),
+        Err(errors) => errors,
+    };
+    let guide = check_guide(&text).map_err(report)?;
+    let mut changed = commands(&guide).zip(commands(&written)).filter(|(new, old)| new != old).peekable();
+    if changed.peek().is_none() {
+        return Err(report(errors));
+    }
+    for (LocatedCommand { line, command }, _) in changed {
+        if let StepCommand::Load(name) = command {
+            let reason = "the guide only works with an earlier edition of this program";
+            warn(format!("{}:{line}: {reason}, so it loads {name}", path.display()));
+        }
+    }
     let answers = dry_run(&guide).map_err(report)?;
     Ok((guide, answers))
+}
+
+fn commands(guide: &Guide) -> impl Iterator<Item = &LocatedCommand> {
+    guide.steps.iter().flat_map(|step| &step.commands)
 }
 
 fn format_outline(guide: &Guide, answers: &[Option<Answer>]) -> String {

@@ -40,8 +40,12 @@ pub fn all() -> impl Iterator<Item = &'static dyn Lab> {
     LABS.iter().chain(PROGRAMMABLE).copied()
 }
 
-/// A lab by its id. A programmable lab comes with its first example, or with the one named as in `LAB/EXAMPLE`.
+/// A lab by its id. A programmable lab comes with its first example, or with the one named as in `LAB/EXAMPLE` or
+/// `LAB/EXAMPLE@EDITION`.
 pub fn find(id: &str) -> Option<&'static dyn Lab> {
+    if id.contains('@') {
+        return program::Edition::find(id)?.lab();
+    }
     let (id, example) = id.split_once('/').map_or((id, None), |(id, example)| (id, Some(example)));
     let lab = all().find(|lab| lab.spec().id == id)?;
     let Some(language) = lab.language() else { return example.is_none().then_some(lab) };

@@ -9,6 +9,7 @@ mod checks;
 mod clocks;
 mod debugger;
 mod description;
+mod editions;
 pub mod examples;
 pub mod guide;
 pub mod help;
@@ -35,6 +36,7 @@ mod tests_file;
 
 pub use checks::parse_error_report;
 pub use description::TestOptions;
+pub use editions::Edition;
 pub use interpreter::{Interpreter, install, install_yield_check};
 pub use load::PYTHON;
 pub use panels::{VARIABLES_VIEW, variable_rank};

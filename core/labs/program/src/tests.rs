@@ -3,6 +3,7 @@
 mod anysystem;
 mod assumptions;
 mod debugger;
+mod editions;
 mod errors;
 mod examples;
 mod gallery;

@@ -1,0 +1,93 @@
+//! Every released text of the gallery's programs.
+//!
+//! Answers and search states contain their program, so a hash would do for them. But a guide only names its program, and
+//! may depend on any of its variables and events.
+
+use crate::{LAB, PYTHON};
+use lightcone_base::json::quote;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
+use std::fmt;
+
+macro_rules! editions {
+    ($($id:literal $number:literal,)+) => {
+        &[$(Edition {
+            id: $id,
+            number: $number,
+            source: include_str!(concat!("../../../../programs/editions/", $id, "-", $number, ".py")),
+        }),+]
+    };
+}
+
+/// The editions that have been replaced.
+static EARLIER: &[Edition] = editions! {
+    "abd" 1, "bully" 1, "byzantine-generals" 1, "central-lock" 1, "chain-replication" 1, "chandy-lamport" 1,
+    "chang-roberts" 1, "crdt" 1, "dijkstra-scholten" 1, "first" 1, "gossip" 1, "isis" 1, "lamport-clocks" 1,
+    "maekawa" 1, "paxos" 1, "reliable-broadcast" 1, "ricart-agrawala" 1, "sequencer" 1, "three-phase-commit" 1,
+    "token-ring" 1, "two-phase-commit" 1,
+};
+
+/// One text of a gallery program. It is displayed as its lab's id, such as `program/paxos@1`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Edition {
+    id: &'static str,
+    /// Counted from 1 for each program.
+    number: usize,
+    pub(crate) source: &'static str,
+}
+
+impl Edition {
+    pub(crate) fn all() -> impl Iterator<Item = Edition> {
+        let latest = PYTHON.examples.iter().map(|example| {
+            let earlier_count = EARLIER.iter().filter(|edition| edition.id == example.id).count();
+            Edition { id: example.id, number: earlier_count + 1, source: example.source }
+        });
+        latest.chain(EARLIER.iter().copied())
+    }
+
+    /// The edition with an id such as `program/paxos@1`.
+    pub fn find(id: &str) -> Option<Edition> {
+        Edition::all().find(|edition| edition.to_string() == id)
+    }
+
+    /// The edition that a scenario runs, unless it is under tests.
+    pub fn of(scenario: &Scenario) -> Option<Edition> {
+        let program = scenario.lab.spec().program.filter(|program| program.tests.is_none())?;
+        Edition::all().find(|edition| edition.source == program.source)
+    }
+
+    /// Another edition of the same program, by its exact text. This runs nothing.
+    pub fn other_with_source(self, source: &str) -> Option<Edition> {
+        Edition::all().find(|other| other.id == self.id && other.number != self.number && other.source == source)
+    }
+
+    /// The edition that this one replaced.
+    pub fn previous(self) -> Option<Edition> {
+        Edition::all().find(|other| other.id == self.id && other.number + 1 == self.number)
+    }
+
+    /// `None` without an interpreter.
+    pub fn lab(self) -> Option<&'static dyn Lab> {
+        (PYTHON.load)(self.source, None).ok()
+    }
+
+    /// What a reference to `scenario` meant in this edition. `None` if the scenario must have spelt its program out.
+    pub fn counterpart(self, scenario: &Scenario) -> Option<Scenario> {
+        let json = match scenario.builtin() {
+            Some(builtin) => self.lab()?.spec().scenario(builtin.id)?.json().into(),
+            // A scenario without a program runs the first example.
+            None if self.id == PYTHON.examples[0].id => {
+                scenario.to_json_line().replacen(&quote(Edition::of(scenario)?.source), &quote(self.source), 1)
+            }
+            None => return None,
+        };
+        Scenario::parse(&json, &[&LAB]).ok()
+    }
+}
+
+impl fmt::Display for Edition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}@{}", LAB.spec().id, self.id, self.number)
+    }
+}

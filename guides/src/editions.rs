@@ -1,0 +1,66 @@
+//! Keeps guides and answers working when a program of the gallery is edited.
+
+use crate::dry_run::play_steps;
+use crate::language::StepCommand;
+use crate::{Guide, GuideError, GuideStep, load_scenario};
+use lightcone_labs::program::Edition;
+use lightcone_scenario::Scenario;
+use std::borrow::Cow;
+
+/// A task's `start` for a student who had the program `source`, if that is another edition of the task's program.
+pub(crate) fn start_with_source(start: &Scenario, source: &str) -> Option<Scenario> {
+    Edition::of(start)?.other_with_source(source)?.counterpart(start)
+}
+
+/// The start that a student's scenario is compared with.
+pub(crate) fn start_for<'a>(start: &'a Scenario, scenario: &Scenario) -> Cow<'a, Scenario> {
+    let program = scenario.lab.spec().program.filter(|_| scenario.lab != start.lab);
+    program.and_then(|program| start_with_source(start, program.source)).map_or(Cow::Borrowed(start), Cow::Owned)
+}
+
+/// The guide with the latest editions in which it has no errors.
+pub(crate) fn with_earlier_editions(written: &Guide, mut errors: Vec<GuideError>) -> Option<Guide> {
+    let mut guide = written.clone();
+    loop {
+        let line = errors.first()?.line;
+        let index = guide.steps.iter().rposition(|step| step.line <= line && step.start.is_some())?;
+        if !leaves_edition_open(&written.steps[index]) {
+            return None;
+        }
+        let failing = edition_of(&guide.steps[index])?;
+        for (step, as_written) in guide.steps.iter_mut().zip(&written.steps) {
+            if leaves_edition_open(as_written) && edition_of(step) == Some(failing) {
+                go_back_one_edition(step, failing)?;
+            }
+        }
+        match play_steps(&guide) {
+            Ok(_) => return Some(guide),
+            Err(remaining) => errors = remaining,
+        }
+    }
+}
+
+fn edition_of(step: &GuideStep) -> Option<Edition> {
+    Edition::of(step.start.as_ref()?)
+}
+
+/// Whether a step loads a scenario by a name without an edition.
+fn leaves_edition_open(step: &GuideStep) -> bool {
+    let first = step.commands.first().map(|first| &first.command);
+    matches!(first, Some(StepCommand::Load(name)) if !name.contains(['{', '@']))
+}
+
+fn go_back_one_edition(step: &mut GuideStep, edition: Edition) -> Option<()> {
+    let previous = edition.previous()?;
+    let solution = step.check.iter_mut().flat_map(|check| &mut check.solution_commands);
+    for (index, located) in step.commands.iter_mut().chain(solution).enumerate() {
+        let StepCommand::Load(name) = &mut located.command else { continue };
+        if !name.contains('{') && Edition::of(&load_scenario(name).ok()?) == Some(edition) {
+            *name = format!("{previous}/{}", name.rsplit('/').next()?);
+        }
+        if index == 0 {
+            step.start = Some(load_scenario(name).ok()?);
+        }
+    }
+    Some(())
+}
