@@ -363,3 +363,27 @@ fn a_gallery_scenario_keeps_the_title_under_which_its_report_is_stored() {
     let draft = tab.browser.read(StorageArea::Local, &key).expect("the release stored a draft under this key");
     assert_eq!(parse(&draft)["title"], "Lab 2");
 }
+
+#[test]
+fn an_answer_on_an_earlier_edition_of_a_gallery_program_opens_as_solved() {
+    let mut tab = Tab::open("#lab=program/paxos@1");
+    finish_loading(&mut tab);
+    let mut scenario = parse(&tab.session().run().scenario().to_json_line());
+    let actions = scenario["acts"].as_array_mut().expect("the scenario has actions");
+    actions.push(json!({"at_ms": 80, "act": {"crash": {"node": "P2"}}}));
+    let run = json!({"scenario": scenario.to_string(), "events": 100, "chosen": [], "cut": []});
+    let load = "```do\nload program/paxos/one-proposer\n```";
+    let task = format!("---\ntitle: T\nkind: assignment\n---\n## A\n{load}\n```check\nuntil: crash P2\n```\n");
+    // Only the first edition has this field.
+    let question = "```ask\nquestion: Q\nanswer: field P2 n after send last\nright: R\nwrong: W\n```";
+    for (assignment, is_old) in [(format!("{task}## B\n{load}\n{question}\n"), true), (task, false)] {
+        let rest = json!({"name": "A", "solutions": [run], "assignment": assignment}).to_string();
+        let mut tab = Tab::open("");
+        tab.open_file("answer.json", format!(r#"{{"format":"lightcone-answer/1",{}"#, &rest[1..]));
+        finish_loading(&mut tab);
+        let player = player(&tab);
+        let solutions = &player.results.submission.as_ref().expect("the guide is an assignment").solutions;
+        let solution = solutions[0].as_ref().expect("the answer counts");
+        assert_eq!(player.lab_at_step(0) == Some(solution.scenario.lab), is_old);
+    }
+}

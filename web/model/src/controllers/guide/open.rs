@@ -95,8 +95,15 @@ fn parse_guide_or_answer(source: Option<&GuideSource>, text: &str) -> Result<(Gu
     let guide =
         if matches!(source, Some(GuideSource::Builtin(_))) { Guide::parse(markdown) } else { check_guide(markdown) };
     // An author sees what students will, so that no link can give the solutions away.
-    let guide = guide.and_then(|guide| if guide.is_assignment { Guide::parse(&guide.handout) } else { Ok(guide) });
+    let guide = guide.and_then(|guide| if guide.is_assignment { students_copy(&guide) } else { Ok(guide) });
     Ok((guide.map_err(|errors| format_errors(&errors))?, answer))
+}
+
+fn students_copy(checked: &Guide) -> Result<Guide, Vec<GuideError>> {
+    let copy = Guide::parse(&checked.handout)?;
+    // The check may have chosen an earlier edition of a gallery program.
+    let has_same_starts = copy.steps.iter().zip(&checked.steps).all(|(a, b)| a.start == b.start);
+    if has_same_starts { Ok(copy) } else { check_guide(&checked.handout) }
 }
 
 fn format_errors(errors: &[GuideError]) -> String {
