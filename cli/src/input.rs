@@ -97,7 +97,27 @@ pub(crate) struct ScenarioOptions {
 impl ScenarioOptions {
     /// Like [`scenario`], with the options applied.
     pub(crate) fn read(&self, name: &str) -> Result<Scenario, Failure> {
-        let mut scenario = read_scenario(name)?;
+        self.apply(name, read_scenario(name)?)
+    }
+
+    /// Like [`ScenarioOptions::read`], but a gallery program is read in the edition with this text, if it has one.
+    pub(crate) fn read_in_edition(&self, name: &str, source: &str) -> Result<Scenario, Failure> {
+        let scenario = read_scenario(name)?;
+        let in_other_edition = || {
+            let edition = labs::program::Edition::of(&scenario)?.other_with_source(source)?;
+            // A program's name means its first scenario, which may differ between editions.
+            let other = if find(name).is_some() || language_of(name).is_some() {
+                labs::parse(&edition.lab()?.spec().scenarios.first()?.json()).ok()?
+            } else {
+                edition.counterpart(&scenario)?
+            };
+            warn(format!("{name}: using {edition}, the edition that the search began with"));
+            Some(other)
+        };
+        self.apply(name, in_other_edition().unwrap_or(scenario))
+    }
+
+    fn apply(&self, name: &str, mut scenario: Scenario) -> Result<Scenario, Failure> {
         let spec = scenario.lab.spec();
         let disabled = spec.program.filter(|_| language_of(name).is_some()).map_or(&[][..], |p| p.disabled_scenarios);
         match &self.scenario_id {

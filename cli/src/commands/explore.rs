@@ -113,7 +113,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.runs.is_none() && options.time_limit.is_none() && depth.is_none() {
         return Err(input_error("explore needs --runs N or --for TIME"));
     }
-    let mut base = options.scenario_options.read(name)?;
+    let mut base = match options.resume.as_deref().and_then(report::saved_program) {
+        Some(source) => options.scenario_options.read_in_edition(name, &source)?,
+        None => options.scenario_options.read(name)?,
+    };
     if options.random_actions {
         base.acts.clear();
     }

@@ -5,6 +5,8 @@ mod classes;
 mod common;
 mod conventions;
 mod doc_examples;
+#[cfg(feature = "python")]
+mod editions;
 mod exercise;
 mod explore;
 mod export;

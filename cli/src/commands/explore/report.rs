@@ -7,7 +7,7 @@ use lightcone_core::base::json::{InputError, JsonObject, JsonValue, quote};
 use lightcone_core::engine::explore::{Coverage, FailingRun, Limits, Search};
 use lightcone_core::engine::shrink::{MinimisedRun, RunSize};
 use lightcone_core::labs;
-use lightcone_core::scenario::Scenario;
+use lightcone_core::scenario::{PROGRAM_KEY, Scenario};
 use lightcone_core::trace::explanation::Explanation;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -130,6 +130,13 @@ pub(super) fn state_json(search: &Search, inputs: SearchInputs<'_>, shard: Shard
     o.raw("next", &search.next_run_number().to_string()).raw("tried", &run_count.to_string());
     o.list("features", features_json(search.coverage())).list("kept", search.corpus().iter().map(json));
     format!("{}\n", o.end())
+}
+
+/// The text of the program in a state file. [`load_state`] reports any errors.
+pub(super) fn saved_program(path: &Path) -> Option<String> {
+    let text = input::read_text(path).ok()?;
+    let mut keys = ["scenario", "setup", PROGRAM_KEY].into_iter();
+    keys.try_fold(JsonValue::parse(&text).ok()?, |doc, key| doc.object().ok()?.take(key))?.string().ok()
 }
 
 /// Reads a state file, which must belong to the same search. Also returns the number of runs tried.
