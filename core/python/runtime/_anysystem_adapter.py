@@ -1,7 +1,7 @@
 """Runs programs that were written for anysystem or dslab-mp."""
 
 import _native
-from _anysystem_processes import constructor_parameters, guess_processes
+from _anysystem_processes import constructor_parameters, guess_processes, one_per_class
 from _anysystem_source import Source, example_values, local_messages
 from _errors import at_line
 from _scenarios import local_operation, local_parameter
@@ -29,6 +29,8 @@ class AnysystemAdapter:
     def __init__(self, source: str, classes: list[type], processes: Any, names: dict[str, Any]) -> None:
         self.source, self.names = source, names
         self.classes = {kind.__name__: kind for kind in classes}
+        if processes == "one-per-class":
+            processes = one_per_class(classes)
         self.processes = guess_processes(classes) if processes is None else processes
         if not isinstance(self.processes, list) or not all(map(is_process, self.processes)):
             raise ValueError('setup.processes must be a list such as [{"name": "a", "class": "Node", "args": ["a"]}]')

@@ -128,11 +128,41 @@ class Cast:
         return identify(process) if process is not None else self.names[0] if kind == "str" else 1
 
 
+def without_base_classes(classes: list[type]) -> list[type]:
+    return [kind for kind in classes if not any(kind in other.__mro__[1:] for other in classes)]
+
+
 def guess_processes(classes: list[type], given_names: list[str] | None = None) -> list[dict[str, Any]]:
     """Three processes of a single class. Otherwise one of each, or three if a constructor takes a list of them."""
-    cast = Cast([kind for kind in classes if not any(kind in other.__mro__[1:] for other in classes)], given_names)
+    cast = Cast(without_base_classes(classes), given_names)
     processes = []
     for me, kind in enumerate(cast.classes):
         args = [cast.argument(me, position, *parameter) for position, parameter in enumerate(required_parameters(kind))]
         processes.append({"name": cast.names[me], "class": kind.__name__, "args": args})
+    return processes
+
+
+def one_per_class(classes: list[type]) -> list[dict[str, Any]]:
+    """The guess of release c5ba8ec5. Its scenarios need the same names and arguments, so this must not change."""
+    classes = without_base_classes(classes)
+    names = [last_word(kind.__name__).lower() for kind in classes]
+    if len(classes) == 1:
+        classes, names = classes * 3, ["0", "1", "2"]
+    elif len(set(names)) < len(names):
+        names = [kind.__name__ for kind in classes]
+
+    def argument(me: int, position: int, parameter: str) -> Any:
+        if parameter.endswith(("count", "size")) or parameter.startswith(("num", "n_")):
+            return len(names)
+        if parameter.endswith("s"):
+            return names
+        if position == 0:
+            return names[me]
+        named = [name for name in names[me + 1 :] + names[:me] if parameter.split("_")[0] in name.lower()]
+        return named[0] if named else names[me - 1] if parameter.endswith("id") else 1
+
+    processes = []
+    for me, kind in enumerate(classes):
+        args = [argument(me, position, name) for position, (name, _) in enumerate(required_parameters(kind))]
+        processes.append({"name": names[me], "class": kind.__name__, "args": args})
     return processes

@@ -17,7 +17,7 @@ mod steps;
 mod suggest;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action};
-pub use setup::{PROGRAM_KEY, TESTS_KEY};
+pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use steps::Step;
 
 use lightcone_base::json::{InputError, JsonObject, JsonValue, millis_text, probability_text, quote};
@@ -162,7 +162,11 @@ impl Scenario {
         }
         let until = object.take("until_ms");
         if let Some(actions) = object.take("acts") {
-            scenario.acts = read_actions(&actions, &scenario)?;
+            scenario.acts = read_actions(&actions, &scenario).or_else(|error| {
+                let lab = setup::with_earlier_guess(&setup, scenario.lab);
+                scenario.lab = lab.filter(|lab| lab.machine(&scenario.setup).is_ok()).ok_or_else(|| error.clone())?;
+                read_actions(&actions, &scenario).or(Err(error))
+            })?;
         }
         scenario.until_us = match until {
             Some(until) => until.millis(0, TIME_US_MAX)?,

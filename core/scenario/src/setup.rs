@@ -10,6 +10,9 @@ use lightcone_spec::{Fields, LabSpec, Setup};
 pub const PROGRAM_KEY: &str = "program";
 /// The key of its tests' source text.
 pub const TESTS_KEY: &str = "tests";
+/// The JSON of a `setup.processes` that asks for the earlier guess of a program's processes.
+#[doc(hidden)]
+pub const ONE_PER_CLASS: &str = "\"one-per-class\"";
 
 /// Reads a `setup`. Also returns the lab whose tables describe it.
 pub(crate) fn read(doc: &JsonValue<'_>, mut lab: &'static dyn Lab) -> Result<(&'static dyn Lab, Setup), InputError> {
@@ -52,6 +55,15 @@ fn read_program(object: &mut ObjectReader<'_>, language: &Language) -> Result<&'
     let source = source.as_deref().unwrap_or(language.examples[0].source);
     (language.load_with_tests)(source, processes.as_ref().map(|p| p.json()), tests.as_deref())
         .map_err(|error| InputError::new(format!("{}.{PROGRAM_KEY}", object.path()), error.to_string()))
+}
+
+/// The lab with the processes that an earlier release guessed, if the `setup` leaves them to a guess.
+pub(crate) fn with_earlier_guess(doc: &JsonValue<'_>, lab: &dyn Lab) -> Option<&'static dyn Lab> {
+    let program = lab.spec().program.filter(|program| program.processes.is_some() && program.tests.is_none())?;
+    if doc.object().ok()?.take("processes").is_some() {
+        return None;
+    }
+    (lab.language()?.load)(program.source, Some(ONE_PER_CLASS)).ok()
 }
 
 /// Builds a `setup` from the explicit fields and the active switches.

@@ -16,7 +16,7 @@ use lightcone_base::json::{InputError, JsonObject};
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_protocol::{Capabilities, Context, Interrupt, InvalidValue, Lab, Language};
 use lightcone_python_rpc::{Clock, Environment, Role};
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{ONE_PER_CLASS, Scenario};
 use lightcone_spec::{DisabledScenario, LabSpec, ProgramError, Setup, Value};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -65,6 +65,15 @@ fn load(text: &str, processes: Option<&str>, tests: Option<&str>) -> Result<&'st
     };
     let cached = lock(&LOADED).iter().copied().rfind(matches);
     let entry = cached.map_or_else(|| load_new(text, processes, tests), Ok)?;
+    // The file's scenarios may name the processes that an earlier release guessed.
+    let is_guessed = processes.is_none() && tests.is_none() && entry.lab.description.anysystem.is_some();
+    if is_guessed
+        && !entry.unusable_scenarios.is_empty()
+        && let Ok(lab) = load(text, Some(ONE_PER_CLASS), None)
+        && lab.spec().program.is_some_and(|program| program.disabled_scenarios.is_empty())
+    {
+        return Ok(lab);
+    }
     entry.error.get().map_or(Ok(&entry.lab), |error| Err(error.clone()))
 }
 

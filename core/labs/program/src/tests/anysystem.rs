@@ -257,3 +257,18 @@ def scenario_one(): at(10, '0', 'local', type='GO')");
         assert!(record.contains(&format!("\"line\":{line}")), "{record}");
     }
 }
+
+#[test]
+fn scenarios_may_name_the_processes_that_an_earlier_release_guessed() {
+    for parameters in ["me, replicas", "proc_id: int"] {
+        let source = node(&format!("    def __init__(self, {parameters}): pass\nclass Replica(Process): pass\n"));
+        let from_json = run_json(&source, json!([{"at_ms": 1, "act": {"crash": {"node": "replica"}}}]));
+        let from_python = run(&format!("{source}def scenario_it(): crash(1, 'replica')"));
+        for run in [from_json, from_python] {
+            assert_eq!(run.names(), ["node", "replica"]);
+            assert_eq!(record_ids(&run, RecordKind::Crash).len(), 1);
+            assert_eq!(Scenario::parse(&run.scenario().to_json(), &[&crate::LAB]).as_ref(), Ok(run.scenario()));
+        }
+        assert_ne!(run(&source).names(), ["node", "replica"]);
+    }
+}
