@@ -46,6 +46,21 @@ def parameters(method: Any) -> list[dict[str, Any]]:
     ]
 
 
+def names_used_in_bodies(code: CodeType) -> set[str]:
+    """The globals and attributes that the functions and classes inside `code` refer to."""
+    bodies = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
+    return {name for body in bodies for name in (*body.co_names, *names_used_in_bodies(body))}
+
+
+def first_parameter(function: Any) -> str | None:
+    code = getattr(function, "__wrapped__", function).__code__
+    return code.co_varnames[0] if code.co_argcount else None
+
+
+def has_rule_parameters(function: FunctionType) -> bool:
+    return function.__code__.co_argcount in (1, 2) or hasattr(function, "__wrapped__")
+
+
 def reject_maelstrom_node(source: str) -> None:
     """A Maelstrom node waits for messages on standard input, so none of its code would run."""
     lines = [line.partition("#")[0] for line in source.split("\n")]
@@ -67,6 +82,7 @@ class Program:
     def __init__(self, source: str, code: CodeType, argument: Any, facts: dict[str, Any], is_traced: bool) -> None:
         """`argument` is `setup.processes`. `facts` are those of `src/compile.rs`."""
         self.source, self.argument, self.facts = source, argument, facts
+        self.module_code = code
         self.builtins = _builtins.names()
         self.builtins.update(broken=self.broken, __processes__=self.choose_processes)
         self.builtins["__optional_modules__"] = facts["optional_modules"]
@@ -129,7 +145,25 @@ class Program:
 
     def functions(self, prefix: str) -> dict[str, FunctionType]:
         found = [(name, value) for name, value in self.globals.items() if isinstance(value, FunctionType)]
-        return {public_name(name): value for name, value in found if name.startswith(prefix)}
+        found = [(name, value) for name, value in found if name.startswith(prefix)]
+        if prefix == "assuming_":
+            found = [(name, value) for name, value in found if self.is_assumption(name, value)]
+        return {public_name(name): value for name, value in found}
+
+    def is_assumption(self, name: str, function: FunctionType) -> bool:
+        """Programs that are older than the prefix `assuming_` may have helpers with such names."""
+        code = function.__code__
+        is_like_rule = has_rule_parameters(function) and self.can_fail(code.co_firstlineno)
+        if self.source.count(name) == 1 or name not in names_used_in_bodies(self.module_code):
+            # If it is meant as an assumption, its mistakes must be reported.
+            observes_run = any(observer in code.co_names for observer in self.facts["observers"])
+            return is_like_rule or observes_run or first_parameter(function) == "processes"
+        # Other rules may call an assumption, with their own argument.
+        rules = [*self.functions("always_").values(), *self.functions("finally_").values()]
+        expected = {"processes", *map(first_parameter, rules)}
+        calls = self.source.replace(f"def {name}(", "").split(f"{name}(")[1:]
+        passed = {call.partition(")")[0].partition(",")[0].strip() for call in calls} or {first_parameter(function)}
+        return is_like_rule and bool(passed & expected)
 
     def anysystem_classes(self) -> list[type]:
         classes: list[type] = [value for value in self.globals.values() if isinstance(value, type)]
@@ -318,7 +352,7 @@ class Program:
         rules = []
         for name, function in self.functions(prefix).items():
             line = function.__code__.co_firstlineno
-            if function.__code__.co_argcount not in (1, 2) and not hasattr(function, "__wrapped__"):
+            if not has_rule_parameters(function):
                 raise at_line(TypeError(f"a rule takes the processes: def {function.__name__}(processes)"), line)
             if not self.can_fail(line):
                 raise at_line(TypeError(f"{function.__name__}() has no return statement, so it can never fail"), line)

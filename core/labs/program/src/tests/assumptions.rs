@@ -118,3 +118,26 @@ fn an_exception_in_an_assumption_is_an_error() {
         ["no-errors: The assumption it failed on line 11: ZeroDivisionError: division by zero"]
     );
 }
+
+#[test]
+fn a_helper_is_not_an_assumption_despite_its_name() {
+    let count = |functions: &str, call: &str| {
+        let lab = load(&format!("class Process:\n    def start(self): {call}\ndef assuming_it{functions}\n"));
+        lab.ok().and_then(|lab| lab.spec().program).map(|program| program.assumptions.len())
+    };
+    let cases = [
+        ("(): return 1", "assuming_it()", Some(0)),
+        ("(a, b, c): return 1", "pass", Some(0)),
+        ("(name): return name == 'P1'", "assuming_it(me)", Some(0)),
+        ("(name): return name == 'P1'", "filter(assuming_it, others)", Some(0)),
+        ("(processes): return len(processes)", "assuming_it(others)", Some(0)),
+        ("(p): return p.up\ndef always_up(ps): return all(assuming_it(p) for p in ps.values())", "pass", Some(0)),
+        ("(ps): return True\ndef always_up(ps): return assuming_it(ps)", "pass", Some(1)),
+        ("(ps): return True", "pass  # See assuming_it().", Some(1)),
+        ("(): return longest_delay() < 5", "pass", None),
+        ("(processes): len(processes) > 1", "pass", None),
+    ];
+    for (functions, call, expected) in cases {
+        assert_eq!(count(functions, call), expected, "{functions}, {call}");
+    }
+}
