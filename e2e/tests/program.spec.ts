@@ -168,11 +168,12 @@ test('the status names a broken assumption, an unchecked rule and the result of 
   await expect(panel(page).getByRole('status')).toHaveText('The assumption “No process crashes” is broken. P1 crashes.');
 
   await fileCommand(page, 'New program');
-  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(99)\n`);
+  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(me)\n`);
   await expect(panel(page).getByRole('status')).toContainText('“linearizable” is not checked');
   await expandSection(page, 'Rules');
   await expect(page.getByText('linearizable (not checked)')).toBeVisible();
   await page.evaluate(() => window.lightcone.act({ request: { node: 'P1', op: 'read' } }));
+  await page.evaluate(() => window.lightcone.act({ request: { node: 'P2', op: 'read' } }));
   await expect(panel(page).getByRole('status')).toHaveText('The rule “linearizable” is violated.');
 
   await fileCommand(page, 'Build it yourself');

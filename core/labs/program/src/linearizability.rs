@@ -3,12 +3,12 @@
 use crate::note::{NoteContent, Request};
 use crate::protocol::Python;
 use lightcone_consistency::{
-    Call, Consistency, History, HistoryPosition, LockMode, Model, Operation, SearchLimits, Value, Verdict,
+    Call, CheckResult, Consistency, History, HistoryPosition, LockMode, Model, Operation, SearchLimits, Value, Verdict,
 };
 use lightcone_protocol::{CheckContext, Context, RuleViolation};
 use lightcone_trace::{Record, RecordId, RecordKind};
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// A check searches an object's whole history. Beyond this many operations, checks are spaced out in proportion, so that
@@ -17,7 +17,7 @@ const EAGER_CHECK_OPERATIONS_MAX: usize = 2_000;
 /// The memory limit is left out, since it would be reached at different points on different machines.
 const LIMITS: SearchLimits = SearchLimits { states: 200_000, bytes: usize::MAX };
 
-/// The operations on one register, key, lock or queue. Their marks use record ids as places.
+/// The operations on one register, key, lock or queue. Their marks use record ids as lines.
 #[derive(Clone, Default)]
 struct ObjectHistory {
     operations: Vec<Operation>,
@@ -113,7 +113,8 @@ fn is_refusal(reply: &Json) -> bool {
 }
 
 fn history_position(id: RecordId, record: &Record) -> HistoryPosition {
-    HistoryPosition { place: id as usize, line: id as usize, at_us: Some(record.at_us) }
+    // The first two places are for the write of the initial value.
+    HistoryPosition { place: id as usize + 2, line: id as usize, at_us: Some(record.at_us) }
 }
 
 impl LinearizabilityCheck {
@@ -144,14 +145,14 @@ impl LinearizabilityCheck {
         self.has_result = true;
         let object = Rc::make_mut(self.objects.get_mut(&key)?);
         let operations = &mut object.operations;
-        let index = operations.partition_point(|operation| operation.invoked.place < record.cause as usize);
+        let index = operations.partition_point(|operation| operation.invoked.line < record.cause as usize);
         // A write that returns can always be placed last, so only other replies can break the rule.
         object.unchecked_replies += usize::from(!matches!(call, Call::Write(_) | Call::Enqueue(_)));
         (operations[index].call, operations[index].returned) = (call, Some(history_position(id, record)));
         if object.unchecked_replies * EAGER_CHECK_OPERATIONS_MAX < operations.len() {
             return None;
         }
-        check_object(object, model, &mut self.verdict).filter(|_| self.unknown_operation.is_none())
+        self.check_object(&key, model).filter(|_| self.unknown_operation.is_none())
     }
 
     /// An operation without arguments or a reply, such as `halt()`, is taken for a command that changes no object.
@@ -167,9 +168,53 @@ impl LinearizabilityCheck {
     /// Checks the replies that have not been checked yet.
     pub(crate) fn check_all(&mut self, ctx: &Context<Python>) -> Option<RuleViolation> {
         let model = declared_model(ctx).filter(|_| self.verdict.is_none())?;
-        let mut due = self.objects.values_mut().filter(|object| object.unchecked_replies > 0);
-        let violation = due.find_map(|object| check_object(Rc::make_mut(object), model, &mut self.verdict));
+        let due = self.objects.iter().filter(|(_, object)| object.unchecked_replies > 0);
+        let keys: Vec<_> = due.map(|(key, _)| key.clone()).collect();
+        let violation = keys.iter().find_map(|key| self.check_object(key, model));
         violation.filter(|_| self.unknown_operation.is_none())
+    }
+
+    /// If no initial value explains the replies, reports the one that explains most.
+    fn check_object(&mut self, key: &Option<Rc<str>>, model: Model) -> Option<RuleViolation> {
+        Rc::make_mut(self.objects.get_mut(key)?).unchecked_replies = 0;
+        let object = &self.objects[key];
+        let rank = |result: &CheckResult| (result.verdict != Verdict::No, result.order.len());
+        let (mut history, mut best) = check_from(&Value::Nil, object, model)?;
+        if best.verdict == Verdict::No {
+            for initial in self.possible_initial_values(key) {
+                let (other_history, result) = check_from(initial, object, model)?;
+                if rank(&result) > rank(&best) {
+                    (history, best) = (other_history, result);
+                }
+            }
+        }
+        if best.verdict != Verdict::Yes {
+            self.verdict = Some(best.verdict);
+        }
+        (best.verdict == Verdict::No).then(|| describe_violation(&history, &best))
+    }
+
+    /// The results of the reads that could come first in an order.
+    fn possible_initial_values(&self, key: &Option<Rc<str>>) -> BTreeSet<&Value> {
+        let operations = &self.objects[key].operations;
+        let first_return = operations.iter().filter_map(|operation| Some(operation.returned?.place)).min();
+        let earliest = operations.iter().take_while(|operation| Some(operation.invoked.place) < first_return);
+        let values = earliest.filter_map(|operation| match &operation.call {
+            Call::Read(value) if *value != Value::Nil && !self.is_from_another_key(operation, value) => Some(value),
+            _ => None,
+        });
+        values.collect()
+    }
+
+    /// A store that mixes up its keys must not pass as one with initial values.
+    fn is_from_another_key(&self, read: &Operation, value: &Value) -> bool {
+        let is_usual_default = match value {
+            Value::Text(text) => text.is_empty(),
+            other => ["0", "false", "[]", "{}"].contains(&other.to_string().as_str()),
+        };
+        let others = self.objects.iter().filter(|(key, _)| **key != read.key).flat_map(|(_, other)| &other.operations);
+        let mut earlier = others.filter(|other| read.returned.is_some_and(|end| other.invoked.place < end.place));
+        !is_usual_default && earlier.any(|other| matches!(&other.call, Call::Write(written) if written == value))
     }
 
     /// Why the rule cannot be said to hold, if it cannot.
@@ -194,22 +239,30 @@ impl LinearizabilityCheck {
     }
 }
 
-fn check_object(object: &mut ObjectHistory, model: Model, verdict: &mut Option<Verdict>) -> Option<RuleViolation> {
-    object.unchecked_replies = 0;
+/// Checks an object that starts with a value, which is modelled as a write before all other operations.
+fn check_from(initial: &Value, object: &ObjectHistory, model: Model) -> Option<(History, CheckResult)> {
     // A read without a reply has no effect and no result.
     let matters = |operation: &&Operation| operation.returned.is_some() || !operation.call.only_reads();
-    let operations = object.operations.iter().filter(matters).cloned().collect();
+    let mut operations: Vec<_> = object.operations.iter().filter(matters).cloned().collect();
+    let has_initial = *initial != Value::Nil;
+    if has_initial {
+        let [invoked, returned] = [0, 1].map(|place| HistoryPosition { place, line: 0, at_us: None });
+        let call = Call::Write(initial.clone());
+        operations.insert(0, Operation { call, invoked, returned: Some(returned), ..operations.first()?.clone() });
+    }
     let history = History { operations, undrained: true, ..History::default() };
-    let judgement = lightcone_consistency::check_history(&history, model, Consistency::Linearizable, LIMITS).ok()?;
-    if judgement.verdict != Verdict::Yes {
-        *verdict = Some(judgement.verdict);
+    let mut result = lightcone_consistency::check_history(&history, model, Consistency::Linearizable, LIMITS).ok()?;
+    if has_initial {
+        result.order.retain(|index| *index > 0);
+        result.against.retain(|index| *index > 0);
     }
-    if judgement.verdict != Verdict::No {
-        return None;
-    }
-    let blamed = judgement.against.iter().chain(judgement.breaks.first()).map(|index| &history.operations[*index]);
+    Some((history, result))
+}
+
+fn describe_violation(history: &History, result: &CheckResult) -> RuleViolation {
+    let blamed = result.against.iter().chain(result.breaks.first()).map(|index| &history.operations[*index]);
     let positions = blamed.flat_map(|operation| [Some(operation.invoked), operation.returned]).flatten();
-    let mut events: Vec<RecordId> = positions.map(|position| position.place as RecordId).collect();
+    let mut events: Vec<RecordId> = positions.map(|position| position.line as RecordId).collect();
     events.sort_unstable();
-    Some(RuleViolation { explain: lightcone_consistency::format_summary(&history, &judgement), events })
+    RuleViolation { explain: lightcone_consistency::format_summary(history, result), events }
 }

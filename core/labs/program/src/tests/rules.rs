@@ -28,7 +28,15 @@ def scenario_one():
 
 #[test]
 fn a_declared_history_is_the_rule_linearizable() {
-    let cases: [(&str, &[&str], bool); 13] = [
+    let cases: [(&str, &[&str], bool); 20] = [
+        // A register or key starts with any one value.
+        ("register", &["'P1', 'read', 0", "'P2', 'read', 0", "'P1', 'write'", "'P2', 'read', 1"], true),
+        ("register", &["'P1', 'read', 0", "'P2', 'read', None"], false),
+        ("register", &["'P1', 'read', 0", "'P1', 'write'", "'P2', 'read', 0"], false),
+        ("register", &["'P1', 'write', 5, False", "'P2', 'read', 'a'", "'P2', 'read', 5"], true),
+        ("kv", &["'P1', 'get', 'x', 1", "'P1', 'get', 'y', 2", "'P1', 'put', 'x', 2", "'P1', 'get', 'y', 2"], true),
+        ("kv", &["'P1', 'put', 'x', 0", "'P2', 'get', 'y', 0"], true),
+        ("kv", &["'P1', 'put', 'x', 1", "'P2', 'get', 'y', 1"], false),
         ("register", &["'P1', 'write'", "'P2', 'read', 1"], true),
         ("register", &["'P1', 'write'", "'P2', 'read', 99"], false),
         ("register", &["'P1', 'write', {'a': 1, 'b': [2]}", "'P2', 'read', {'b': [2], 'a': 1}"], true),
