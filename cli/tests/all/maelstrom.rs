@@ -61,3 +61,23 @@ fn a_test_without_logged_messages_still_gets_its_verdict() {
     assert_eq!((status, &json["verdict"], &json["events"]), (Some(0), &"valid".into(), &0.into()));
     assert!(notes.contains("there is no diagram"), "{notes}");
 }
+
+#[test]
+fn a_linearizable_test_fails_if_some_kind_of_operation_never_succeeds() {
+    let test = temp_path("lin-kv");
+    let cases = [
+        ("ok", "ok", 0, "Every reply"),
+        ("ok", "fail", 1, "No cas"),
+        ("info", "ok", 1, "No write"),
+        ("fail", "fail", 1, "No cas"),
+    ];
+    for (write, cas, expected, evidence) in cases {
+        let write = format!("0 :invoke :write [7 1]\n0 :{write} :write [7 1]\n");
+        let history = format!("{write}1 :invoke :cas [7 [1 2]]\n1 :{cas} :cas [7 [1 2]]\n");
+        write_files(&test, &[("history.txt", &history)]);
+        let (status, json, notes) = import(&test);
+        assert!(status == Some(expected) && notes.contains(evidence), "{history}{notes}");
+        assert_eq!(json["verdict"], if expected == 0 { "linearizable" } else { "not valid" });
+        assert!(lightcone(&["history", &test.join("history.txt").to_string_lossy()]).status.success());
+    }
+}

@@ -26,3 +26,4 @@ pub use operation::{Call, Fault, HeldLock, History, HistoryPosition, LockMode, O
 pub use parse::{LineError, is_history, parse_history, parse_maelstrom_history, parse_with_best_model};
 pub use report::{describe_operation, format_report, format_summary, format_verdict, operation_label};
 pub use verdict::{CheckResult, Consistency, STATES_DEFAULT, SearchLimits, Verdict};
+pub use workloads::TestVerdict;

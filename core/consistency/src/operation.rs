@@ -219,6 +219,6 @@ pub struct History {
     /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any
     /// time.
     pub undrained: bool,
-    /// For a workload: the kinds of operations that failed or timed out every time.
+    /// In Jepsen's formats: the kinds of operations that failed or timed out every time.
     pub never_succeeded: Vec<String>,
 }

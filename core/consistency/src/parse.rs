@@ -150,6 +150,10 @@ fn is_workload_without_updates(text: &str, history: &History) -> bool {
 /// Like [`parse_with_best_model`], and if that check would not be Maelstrom's.
 pub fn parse_maelstrom_history(text: &str) -> Result<(Model, History), LineError> {
     let (model, history) = parse_with_best_model(text)?;
+    // Such a test fails whatever its workload is.
+    if !history.never_succeeded.is_empty() {
+        return Ok((model, history));
+    }
     if history.operations.iter().any(|operation| matches!(operation.call, Call::Txn(_))) {
         return Err(LineError::new(
             0,

@@ -1,7 +1,7 @@
 //! The checks of Maelstrom's workloads. They need no search.
 //!
 //! Maelstrom combines a workload's checker with Jepsen's `stats`, which fails a test if some kind of operation never
-//! succeeds. So does [`check_workload`].
+//! succeeds. So do [`check_workload`] and, for `lin-kv`, [`TestVerdict`].
 
 mod counter;
 mod set_full;
@@ -9,6 +9,7 @@ mod set_full;
 mod tests;
 
 use super::operation::{Call, History, Operation, Value};
+use super::report::{format_summary, format_verdict};
 use super::verdict::{CheckResult, Consistency, Verdict};
 use lightcone_base::format::{pluralize, shorten, with_thousands};
 use std::collections::BTreeMap;
@@ -32,6 +33,33 @@ impl Finding {
     }
 }
 
+/// The verdict on a Maelstrom test, which may fail although its history is linearizable.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TestVerdict {
+    pub verdict: Verdict,
+    /// Such as "not valid".
+    pub words: String,
+    pub evidence: String,
+}
+
+impl TestVerdict {
+    /// `result` is the worst one of the history.
+    pub fn new(history: &History, result: &CheckResult) -> TestVerdict {
+        let (verdict, words, evidence) = match check_stats(history, result.verdict) {
+            Some(evidence) => (Verdict::No, "not valid".into(), evidence + "."),
+            None => (result.verdict, format_verdict(result), format_summary(history, result)),
+        };
+        TestVerdict { verdict, words, evidence }
+    }
+}
+
+/// Why Jepsen's `stats` fails a test that has not failed already.
+fn check_stats(history: &History, verdict: Verdict) -> Option<String> {
+    let name = history.never_succeeded.first().filter(|_| verdict != Verdict::No)?;
+    Some(format!("No {name} operation succeeded"))
+}
+
 /// Checks a history. `None` if `consistency` is not that of a workload.
 pub(crate) fn check_workload(history: &History, consistency: Consistency) -> Option<CheckResult> {
     let mut finding = match consistency {
@@ -40,8 +68,8 @@ pub(crate) fn check_workload(history: &History, consistency: Consistency) -> Opt
         Consistency::UniqueIds => check_unique_ids(&history.operations),
         _ => return None,
     };
-    if let Some(name) = history.never_succeeded.first().filter(|_| finding.verdict != Verdict::No) {
-        finding = Finding::new(Verdict::No, format!("No {name} operation succeeded"));
+    if let Some(evidence) = check_stats(history, finding.verdict) {
+        finding = Finding::new(Verdict::No, evidence);
     }
     finding.breaks.truncate(MARKED_MAX);
     finding.against.truncate(MARKED_MAX);

@@ -13,7 +13,7 @@ use crate::Store;
 use crate::jobs::Job;
 use crate::saved_file::SavedFile;
 use lightcone_core::consistency::{
-    CheckResult, Consistency, History, LineError, Model, Verdict, format_summary, parse_history,
+    CheckResult, Consistency, History, LineError, Model, TestVerdict, Verdict, format_summary, parse_history,
     parse_maelstrom_history, parse_with_best_model,
 };
 use lightcone_core::diagram::HistoryGeometry;
@@ -266,11 +266,25 @@ impl HistoryCheckState {
         }
     }
 
+    /// The verdict that the history gets as part of a Maelstrom test.
+    pub fn test_verdict(&self) -> Option<TestVerdict> {
+        Some(TestVerdict::new(&self.history, self.worst_result()?))
+    }
+
+    /// A test without node logs has no bar for its verdict, and looks like any other history of registers.
+    fn failed_test_note(&self) -> Option<String> {
+        let may_be_test =
+            self.file_name.is_some() && matches!(self.model, Model::Register | Model::CasRegister | Model::Kv);
+        let test = self.test_verdict().filter(|_| may_be_test)?;
+        let differs = test.verdict != self.worst_result()?.verdict;
+        differs.then(|| format!(" {} As a Maelstrom test, it is therefore not valid.", test.evidence))
+    }
+
     /// Explains the current verdict.
     pub fn describe_verdict(&self) -> String {
         match (self.result_for(self.shown_consistency), self.judgements().first()) {
             (Some(ConsistencyResult::Inapplicable(reason)), _) => format!("{reason}."),
-            (_, Some(worst)) => format_summary(&self.history, worst),
+            (_, Some(worst)) => format_summary(&self.history, worst) + &self.failed_test_note().unwrap_or_default(),
             _ => String::new(),
         }
     }

@@ -7,9 +7,7 @@ use crate::output::check_outputs;
 use crate::terminal::{Failure, file_error, input_error, warn};
 use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
-use lightcone_core::consistency::{
-    Model, SearchLimits, Verdict, check_history, format_summary, format_verdict, parse_maelstrom_history,
-};
+use lightcone_core::consistency::{Model, SearchLimits, TestVerdict, Verdict, check_history, parse_maelstrom_history};
 use lightcone_core::log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
 use std::path::{Path, PathBuf};
 
@@ -116,8 +114,8 @@ fn judge(path: Option<&Path>) -> Result<Judgement, Failure> {
     let Some(path) = path else { return Ok(unchecked(MaelstromTest::NO_HISTORY.into())) };
     let checked = parse_maelstrom_history(&read_text(path)?).and_then(|(model, history)| {
         let result = check_history(&history, model, model.consistencies()[0], SearchLimits::default())?;
-        let (words, evidence) = (format_verdict(&result), format_summary(&history, &result));
-        Ok(Judgement { model: Some(model), verdict: Some(result.verdict), words, evidence })
+        let TestVerdict { verdict, words, evidence, .. } = TestVerdict::new(&history, &result);
+        Ok(Judgement { model: Some(model), verdict: Some(verdict), words, evidence })
     });
     Ok(checked.unwrap_or_else(|e| unchecked(format!("{}: {e}.", path.file_name().unwrap_or_default().display()))))
 }

@@ -226,7 +226,7 @@ pub(super) fn build_history(
             nemesis_events.push((index, event));
             continue;
         }
-        if model.is_workload() && (event.is_call() || builder.open_calls.contains_key(&event.process)) {
+        if event.is_call() || builder.open_calls.contains_key(&event.process) {
             builder.tally.add(&event, index);
         }
         if event.is_call() {

@@ -175,3 +175,13 @@ fn a_log_too_large_to_store_is_named_in_an_error_after_a_reload() {
     tab.reload();
     assert!(tab.notice().contains("“long.log” was too large to keep"), "{}", tab.notice());
 }
+
+#[test]
+fn a_linearizable_history_says_that_maelstrom_would_fail_it() {
+    let mut tab = Tab::open("");
+    let history = "0 :invoke :write [7 1]\n0 :ok :write [7 1]\n1 :invoke :read [7 nil]\n1 :fail :read [7 nil]\n";
+    tab.open_file("history.txt", history);
+    tab.wait_until(|tab| tab.page.history_check.model().get().worst_result().is_some());
+    let verdict = tab.page.history_check.model().get().describe_verdict();
+    assert!(verdict.contains("No read operation succeeded. As a Maelstrom test"), "{verdict}");
+}

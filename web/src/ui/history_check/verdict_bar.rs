@@ -1,6 +1,6 @@
 //! The verdict on a Maelstrom test, above the diagram of its messages.
 
-use lightcone_core::consistency::{Verdict, format_summary, format_verdict};
+use lightcone_core::consistency::Verdict;
 use lightcone_model::command::Command;
 use lightcone_model::history_check::{HistoryCheckModel, HistoryCommand};
 use yew::prelude::*;
@@ -17,13 +17,13 @@ pub(crate) fn VerdictBar(props: &Props) -> Html {
     if !checker.has_diagram {
         return html! {};
     }
-    let worst = checker.worst_result();
-    let (verdict, evidence) = match (worst, &checker.error) {
-        (Some(worst), _) => (format_verdict(worst), format_summary(&checker.history, worst)),
+    let test = checker.test_verdict();
+    let (verdict, evidence) = match (&test, &checker.error) {
+        (Some(test), _) => (test.words.clone(), test.evidence.clone()),
         (None, Some(error)) => ("not checked".into(), error.clone()),
         (None, None) => ("checking…".into(), String::new()),
     };
-    let class = match worst.map(|worst| worst.verdict) {
+    let class = match test.map(|test| test.verdict) {
         Some(Verdict::Yes) => "yes",
         Some(Verdict::No) => "no",
         _ => "open",
