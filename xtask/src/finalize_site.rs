@@ -43,8 +43,10 @@ pub(crate) fn finalize(site: &Path) -> Result<(), String> {
 /// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because positions and colours are
 /// computed from the run.
 fn policy(page: &str) -> String {
+    // Browsers hash a script after the HTML parser has normalised its line ends.
+    let page = page.replace("\r\n", "\n").replace('\r', "\n");
     let own: Vec<String> =
-        scripts(page).map(|text| format!("'sha256-{}'", STANDARD.encode(Sha256::digest(text.as_bytes())))).collect();
+        scripts(&page).map(|text| format!("'sha256-{}'", STANDARD.encode(Sha256::digest(text.as_bytes())))).collect();
     format!(
         "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' {}; style-src 'self' 'unsafe-inline'; \
          connect-src 'self' data: blob:; img-src 'self' data: blob:; font-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'",
@@ -86,6 +88,11 @@ mod tests {
         assert_eq!(scripts(page).collect::<Vec<_>>(), ["a", "b"]);
         // SHA-256 of the letter a, in base64.
         assert!(policy(page).contains("'sha256-ypeBEsobvcr6wjGzmiPcTaeG7/gUfE5yuYB3ha/uSLs='"));
+    }
+
+    #[test]
+    fn line_ends_do_not_change_the_policy() {
+        assert_eq!(policy("<script>a\r\nb\rc</script>"), policy("<script>a\nb\nc</script>"));
     }
 
     #[test]
