@@ -46,6 +46,19 @@ test.describe('a panic', () => {
 test.describe('a page that cannot load', () => {
   test.use({ expectedErrors: [/.*/] });
 
+  test('starts although the files that its host adds fail', async ({ page, site }) => {
+    const added = '<script src="missing.js"></script><script src="throws.js"></script><img src="missing.gif" alt="">';
+    await page.route(/throws\.js$/, (route) => route.fulfill({ contentType: 'text/javascript', body: 'throw new Error("analytics")' }));
+    await page.route(site.url, async (route) => {
+      const html = await (await route.fetch()).text();
+      await route.fulfill({ contentType: 'text/html', body: html.replace('</body>', `${added}</body>`) });
+    });
+    await page.goto('./#lab=vector-clocks');
+    await expect(page.locator('script[src="throws.js"]')).toBeAttached();
+    expect(await page.evaluate(() => window.lightcone.ready.then(() => 'ready', (e: Error) => e.message))).toBe('ready');
+    await expect(page.locator('#cannot')).toBeHidden();
+  });
+
   test('reports missing wasm, a missing script, a file: URL or disabled JavaScript', async ({ page, browser, site }) => {
     await page.route(/\.wasm$/, (route) => route.fulfill({ status: 404, body: 'not found' }));
     await page.goto('./');

@@ -53,7 +53,7 @@ impl Bundler<'_> {
             let python = python.map(|python| python.join().map_err(|_| "the interpreter's build panicked")?);
             let page = guides.join().map_err(|_| GUIDES_FAILED)?.and(page)?;
             match python.transpose()? {
-                Some(interpreter) => interpreter.copy_to(&fresh).map(|()| interpreter.announce(&page)),
+                Some(interpreter) => interpreter.copy_to(&fresh).and_then(|()| interpreter.announce(&page)),
                 None => Ok(page),
             }
         })?;
@@ -131,7 +131,8 @@ impl Bundler<'_> {
         Ok(format!(
             "<link rel=\"modulepreload\" href=\"./{js_name}\" crossorigin=\"anonymous\">\
              <link rel=\"preload\" href=\"./{wasm_name}\" crossorigin=\"anonymous\" as=\"fetch\" type=\"application/wasm\">\n\
-             <script type=\"module\">import init from './{js_name}';\nawait init({{ module_or_path: './{wasm_name}' }});</script>"
+             <script type=\"module\">import init from './{js_name}';\n\
+             await init({{ module_or_path: './{wasm_name}' }}).catch((error) => {{ lightconeLoadFailed(error); throw error; }});</script>"
         ))
     }
 }

@@ -17,7 +17,8 @@ const TARGET: &str = "wasm32-unknown-unknown";
 const FLAGS: [&str; 3] =
     ["--cfg=getrandom_backend=\"custom\"", "-Clink-arg=-zstack-size=8388608", "-Clink-arg=--max-memory=1073741824"];
 /// The tag in `index.html` that tells `static/python.js` what to download before the page has started.
-const META_TAG: &str = "<meta name=\"lightcone-python\"";
+/// `trunk build --release` removes the quotes.
+const META_TAGS: [&str; 2] = ["<meta name=\"lightcone-python\"", "<meta name=lightcone-python"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     tools::wasm_target(root)?;
@@ -69,11 +70,23 @@ impl Interpreter {
     }
 
     /// The text of `index.html` with the file's name and size.
-    pub(crate) fn announce(&self, page: &str) -> String {
-        page.replacen(
-            META_TAG,
-            &format!("{META_TAG} content=\"{}\" data-bytes=\"{}\"", self.name, self.module.len()),
-            1,
-        )
+    pub(crate) fn announce(&self, page: &str) -> Result<String, String> {
+        let tag = META_TAGS.into_iter().find(|tag| page.contains(tag));
+        let tag = tag.ok_or("index.html has no meta tag named lightcone-python")?;
+        Ok(page.replacen(tag, &format!("{tag} content=\"{}\" data-bytes=\"{}\"", self.name, self.module.len()), 1))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_interpreter_is_announced_in_a_minified_page_too() {
+        let interpreter = Interpreter { name: "a.wasm".into(), module: vec![0; 3] };
+        for page in [include_str!("../../index.html"), "<meta name=lightcone-python><script defer src=python.js>"] {
+            assert!(interpreter.announce(page).is_ok_and(|page| page.contains(r#" content="a.wasm" data-bytes="3">"#)));
+        }
+        assert!(interpreter.announce("<meta name=viewport>").is_err());
     }
 }

@@ -28,7 +28,7 @@ pub(super) fn run(root: &Path) -> Result<(), String> {
     } else {
         let interpreter = super::build(root)?;
         interpreter.copy_to(&staging)?;
-        interpreter.announce(&page)
+        interpreter.announce(&page)?
     };
     std::fs::write(&file, page).map_err(|e| format!("cannot write {}: {e}", file.display()))
 }
