@@ -16,12 +16,21 @@ jobs:
         include:
           - { part: site, os: ubuntu-latest }
           # The binary needs at least the glibc of the system that built it.
-          - { part: cli, os: ubuntu-22.04 }
+          - { part: cli, os: ubuntu-latest, container: 'ubuntu:22.04' }
           - { part: cli, os: macos-latest }
           - { part: cli, os: windows-latest }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     timeout-minutes: 60
     steps:
+      - if: matrix.container
+        name: Install the tools that the container lacks
+        shell: bash
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends build-essential ca-certificates curl git
+          curl --proto '=https' --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --default-toolchain none
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
