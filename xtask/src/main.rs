@@ -20,6 +20,7 @@ mod new_lab;
 mod process;
 mod python;
 mod release;
+mod semver;
 mod serve;
 mod test;
 mod test_build;
@@ -42,7 +43,7 @@ cargo xtask <command>
             --quick             only fmt, rust and clippy, with fewer cases; unit tests only of changed crates
             --full              all random cases, searches and sweeps, on the release build of the page
             --without-browser   skip the browser tests
-            [stage...]          only these: fmt rust tools wasm browser clippy
+            [stage...]          only these: fmt rust tools wasm browser clippy semver
             [-- arguments]      passed to Playwright
   dist    Build the optimised static site in dist/, and check its size and that it loads
   release site|cli

@@ -7,7 +7,7 @@ use crate::test_build::{TestBuild, TestProgram, cargo_test, suite_program};
 use crate::test_counts::{self, TestCounts};
 use crate::test_times::TestTimes;
 use crate::tools::{self, browser, debian, node, pip, typst};
-use crate::{bench, compress, dist, leak_check, python};
+use crate::{bench, compress, dist, leak_check, python, semver};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode};
@@ -34,15 +34,17 @@ enum Stage {
     Tools,
     Wasm,
     Browser,
+    Semver,
 }
 
-const STAGES: [(Stage, &str); 6] = [
+const STAGES: [(Stage, &str); 7] = [
     (Stage::Fmt, "fmt"),
     (Stage::Rust, "rust"),
     (Stage::Tools, "tools"),
     (Stage::Wasm, "wasm"),
     (Stage::Browser, "browser"),
     (Stage::Clippy, "clippy"),
+    (Stage::Semver, "semver"),
 ];
 
 impl Stage {
@@ -118,7 +120,8 @@ fn parse(args: &[String]) -> Result<Options, String> {
     if options.stages.is_empty() {
         options.stages = match options.depth {
             Depth::Quick => vec![Stage::Fmt, Stage::Rust, Stage::Clippy],
-            Depth::Normal | Depth::Full => STAGES.iter().map(|(stage, _)| *stage).collect(),
+            Depth::Normal => STAGES.iter().map(|(stage, _)| *stage).filter(|stage| *stage != Stage::Semver).collect(),
+            Depth::Full => STAGES.iter().map(|(stage, _)| *stage).collect(),
         };
     }
     Ok(options)
@@ -309,6 +312,7 @@ impl Suite<'_> {
             Stage::Tools => self.tools(count),
             Stage::Wasm => self.wasm(count),
             Stage::Browser => self.browser(count),
+            Stage::Semver => semver::check(self.root, count),
         }
     }
 
@@ -572,7 +576,9 @@ mod tests {
     #[test]
     fn all_stages_run_unless_some_are_named() {
         let all = parsed(&[]).expect("all arguments are optional");
-        assert_eq!(all.stages.len(), STAGES.len());
+        let full = parsed(&["--full"]).expect("--full is an option");
+        assert_eq!(full.stages.len(), STAGES.len());
+        assert_eq!(full.stages, [all.stages, vec![Stage::Semver]].concat());
         assert_eq!(all.depth, Depth::Normal);
         let one = parsed(&["rust"]).expect("rust is a stage");
         assert_eq!(one.stages, [Stage::Rust]);
