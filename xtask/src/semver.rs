@@ -36,8 +36,8 @@ pub(crate) fn check(root: &Path, count: &mut TestCounts) -> Result<(), String> {
     for name in &crates {
         let file = format!("{}.json", name.replace('-', "_"));
         let mut compare = command(root, &tool, &["semver-checks", "--release-type=minor"]);
-        compare.arg("--baseline-rustdoc").arg(released_docs.join(&file));
-        let result = run(compare.arg("--current-rustdoc").arg(current_docs.join(&file)));
+        compare.arg("--baseline-rustdoc").arg(unhide(&released_docs.join(&file))?);
+        let result = run(compare.arg("--current-rustdoc").arg(unhide(&current_docs.join(&file))?));
         count.record(&result);
         failed.extend(result.is_err().then_some(name.as_str()));
     }
@@ -66,6 +66,15 @@ fn document(workspace: &Path, crates: &BTreeSet<String>, target: &Path) -> Resul
     doc.args(crates.iter().map(|name| format!("--package={name}"))).arg("--target-dir").arg(target);
     run(doc.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", RUSTDOC_FLAGS))?;
     Ok(target.join("doc"))
+}
+
+/// Copies rustdoc's JSON without `#[doc(hidden)]`. The tool takes such items for private, but former names must stay.
+fn unhide(file: &Path) -> Result<PathBuf, String> {
+    let copy = file.with_extension("unhidden.json");
+    let json = std::fs::read_to_string(file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
+    let json = json.replace("#[doc(hidden)]", "#[doc(inline)]");
+    std::fs::write(&copy, json).map_err(|e| format!("cannot write {}: {e}", copy.display()))?;
+    Ok(copy)
 }
 
 fn find_or_install_tool(root: &Path) -> Result<PathBuf, String> {
