@@ -77,9 +77,13 @@ pub(crate) fn zip_archive(files: &[(&str, &[u8])]) -> Vec<u8> {
 pub(crate) fn xlsx_workbook(rows: &[&[&str]]) -> Vec<u8> {
     let cell = |text: &&str| format!(r#"<c t="inlineStr"><is><t>{text}</t></is></c>"#);
     let rows: Vec<String> = rows.iter().map(|row| row.iter().map(cell).collect()).collect();
+    let relationship = |kind: &str, path: &str| {
+        format!(r#"<Relationships><Relationship Id="a" Type="/relationships/{kind}" Target="{path}"/></Relationships>"#)
+    };
     zip_archive(&[
         ("xl/workbook.xml", br#"<workbook><sheet name="A" r:id="a"/></workbook>"#),
-        ("xl/_rels/workbook.xml.rels", br#"<Relationship Id="a" Target="a.xml"/>"#),
+        ("_rels/.rels", relationship("officeDocument", "xl/workbook.xml").as_bytes()),
+        ("xl/_rels/workbook.xml.rels", relationship("worksheet", "a.xml").as_bytes()),
         ("xl/a.xml", format!("<sheetData><row>{}</row></sheetData>", rows.join("</row><row>")).as_bytes()),
     ])
 }

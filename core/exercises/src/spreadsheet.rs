@@ -1,7 +1,4 @@
 //! Reads the cells of an Excel (`.xlsx`) or OpenDocument (`.ods`) workbook as text.
-//!
-//! Both are ZIP archives of XML files. A full spreadsheet library would add a second ZIP reader and the tables of all
-//! East Asian encodings to the page.
 
 mod ods;
 mod package;
@@ -14,7 +11,6 @@ use std::collections::BTreeMap;
 
 /// Several times a gradebook of 2,000 students with 200 columns.
 const TEXT_BYTES_MAX: usize = 16 << 20;
-const DAMAGED: &str = "this spreadsheet is damaged; save it again, or as CSV";
 const TOO_LARGE: &str = "this spreadsheet is too large; save only the worksheet and the columns that you need";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// Starts Office files from before 2007, and newer ones that have a password.
@@ -38,12 +34,28 @@ pub fn is_office_file(bytes: &[u8]) -> bool {
 /// # Errors
 /// Says what the file is instead, and what to do.
 pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Worksheet>, String> {
+    read(bytes, WorkbookBuilder::default())
+}
+
+/// Like [`read_workbook`], but each row ends with a cell for each of its hyperlinks whose address `keeps_link` accepts.
+///
+/// # Errors
+/// Says what the file is instead, and what to do.
+pub fn read_workbook_with_links(bytes: &[u8], keeps_link: fn(&str) -> bool) -> Result<Vec<Worksheet>, String> {
+    read(bytes, WorkbookBuilder { keeps_link: Some(keeps_link), ..WorkbookBuilder::default() })
+}
+
+fn damaged<E>(_: E) -> String {
+    "this spreadsheet is damaged; save it again, or as CSV".into()
+}
+
+fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<Vec<Worksheet>, String> {
     if bytes.starts_with(COMPOUND_FILE_MAGIC) {
         return Err("this is an old Office file (.xls or .doc), or it has a password; save it as .xlsx or CSV".into());
     }
-    let (mut package, mut workbook) = (Package::open(bytes)?, WorkbookBuilder::default());
-    if package.contains(xlsx::WORKBOOK) {
-        xlsx::read(&mut package, &mut workbook)?;
+    let mut package = Package::open(bytes)?;
+    if package.files.iter().any(|(path, _)| xlsx::is_workbook_part(path)) {
+        xlsx::read(bytes, &mut package, &mut workbook)?;
     } else if package.read("mimetype")?.is_some_and(|media_type| media_type.starts_with(ods::MEDIA_TYPE)) {
         ods::read(&mut package, &mut workbook)?;
     } else if package.contains("word/document.xml") || package.contains("content.xml") {
@@ -60,6 +72,9 @@ struct WorkbookBuilder {
     sheets: Vec<Worksheet>,
     /// The current sheet's cells, by row and column, counted from 0.
     cells: BTreeMap<(usize, usize), String>,
+    /// The addresses of the current sheet's hyperlinks, with their rows.
+    links: Vec<(usize, String)>,
+    keeps_link: Option<fn(&str) -> bool>,
     bytes: usize,
 }
 
@@ -72,7 +87,7 @@ impl WorkbookBuilder {
     fn set_cell(&mut self, row: usize, column: usize, text: &str) -> Result<(), String> {
         // An entry of the map costs more than a short text.
         const ENTRY_BYTES: usize = 8;
-        let text = text.trim().replace(['\t', '\r', '\n'], " ");
+        let text = text.replace("\r\n", "\n").replace(char::is_control, " ").trim().to_string();
         if !text.is_empty() {
             self.reserve(text.len() + ENTRY_BYTES)?;
             let text = if text.contains('"') { format!("\"{}\"", text.replace('"', "\"\"")) } else { text };
@@ -81,7 +96,30 @@ impl WorkbookBuilder {
         Ok(())
     }
 
+    fn add_link(&mut self, row: usize, address: &str) -> Result<(), String> {
+        if self.keeps_link.is_some_and(|keeps| keeps(address)) {
+            self.reserve(address.len())?;
+            self.links.push((row, address.into()));
+        }
+        Ok(())
+    }
+
+    /// Adds the address of `HYPERLINK("address", "text")`. A long one is joined from several strings.
+    fn add_formula_link(&mut self, row: usize, formula: &str) -> Result<(), String> {
+        let Some(start) = formula.to_ascii_uppercase().find("HYPERLINK(") else { return Ok(()) };
+        let (mut address, mut parts) = (String::new(), formula[start..].split('"').skip(1));
+        address.extend(parts.next());
+        while parts.next().is_some_and(|operator| operator.trim() == "&") {
+            address.extend(parts.next());
+        }
+        self.add_link(row, &address)
+    }
+
     fn finish_sheet(&mut self, name: String) -> Result<(), String> {
+        for (row, address) in std::mem::take(&mut self.links) {
+            let last = self.cells.range((row, 0)..=(row, usize::MAX)).next_back();
+            self.set_cell(row, last.map_or(0, |((_, column), _)| column.saturating_add(1)), &address)?;
+        }
         let (mut text, mut at) = (String::new(), (0, 0));
         for ((row, column), cell) in std::mem::take(&mut self.cells) {
             let (lines, tabs) = if row == at.0 { (0, column - at.1) } else { (row - at.0, column) };

@@ -1,4 +1,7 @@
 //! LibreOffice's workbooks (OpenDocument). Their cells hold the text as it is shown.
+//!
+//! calamine gives neither that text, from which seeds follow, nor hyperlinks. It also expands up to 100 million repeated
+//! cells before its caller can refuse them.
 
 use super::WorkbookBuilder;
 use super::package::{Node, Package};
@@ -52,6 +55,12 @@ impl SheetReader {
             Node::Start("table-cell" | "covered-table-cell", cell) => {
                 self.columns = following(&self.columns, cell.number("number-columns-repeated"));
                 (self.text, self.value) = (String::new(), cell.get("value"));
+                if let Some(formula) = cell.get("formula").filter(|_| self.name.is_some()) {
+                    workbook.add_formula_link(self.rows.start, &formula)?;
+                }
+            }
+            Node::Start("a", link) if self.name.is_some() => {
+                workbook.add_link(self.rows.start, &link.get("href").unwrap_or_default())?
             }
             Node::Start("p", _) => self.is_in_paragraph = true,
             Node::End("p") => {

@@ -1,46 +1,50 @@
 //! The ZIP archive of an office document, and the XML files in it.
 
-use super::{DAMAGED, TOO_LARGE};
+use super::{TOO_LARGE, damaged};
 use flate2::read::DeflateDecoder;
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use rawzip::{CompressionMethod, ZipArchive, ZipArchiveEntryWayfinder, ZipSliceArchive};
-use std::collections::BTreeMap;
 use std::io::Read;
 
 /// For all files together. XML takes about ten times the space of the text in it.
 const UNPACKED_BYTES_MAX: u64 = 128 << 20;
 
+/// Where a file is in the archive, and how it is compressed.
+type Location = (ZipArchiveEntryWayfinder, CompressionMethod);
+
 pub(super) struct Package<'a> {
     archive: ZipSliceArchive<&'a [u8]>,
-    /// By their paths in lower case, since writers differ in that.
-    files: BTreeMap<String, (ZipArchiveEntryWayfinder, CompressionMethod)>,
+    /// With their paths in lower case, since writers differ in that.
+    pub files: Vec<(String, Location)>,
     bytes_left: u64,
-}
-
-fn damaged<E>(_: E) -> String {
-    DAMAGED.into()
 }
 
 impl<'a> Package<'a> {
     pub(super) fn open(bytes: &'a [u8]) -> Result<Package<'a>, String> {
         let archive = ZipArchive::from_slice(bytes).map_err(damaged)?;
-        let (mut files, mut entries) = (BTreeMap::new(), archive.entries());
+        let (mut files, mut entries) = (Vec::new(), archive.entries());
         while let Some(entry) = entries.next_entry().map_err(damaged)? {
             let path = String::from_utf8_lossy(entry.file_path().as_bytes()).replace('\\', "/").to_ascii_lowercase();
-            files.insert(path, (entry.wayfinder(), entry.compression_method()));
+            if !path.ends_with('/') {
+                files.push((path, (entry.wayfinder(), entry.compression_method())));
+            }
         }
         Ok(Package { archive, files, bytes_left: UNPACKED_BYTES_MAX })
     }
 
     pub(super) fn contains(&self, path: &str) -> bool {
-        self.files.contains_key(path)
+        self.files.iter().any(|(other, _)| other == path)
     }
 
     pub(super) fn read(&mut self, path: &str) -> Result<Option<String>, String> {
-        let Some(&(location, compression)) = self.files.get(&path.to_ascii_lowercase()) else { return Ok(None) };
-        let entry = self.archive.get_entry(location).map_err(damaged)?;
+        let Some(&(_, location)) = self.files.iter().rfind(|(other, _)| other == path) else { return Ok(None) };
+        String::from_utf8(self.unpack(location)?).map(Some).map_err(damaged)
+    }
+
+    pub(super) fn unpack(&mut self, (wayfinder, compression): Location) -> Result<Vec<u8>, String> {
+        let entry = self.archive.get_entry(wayfinder).map_err(damaged)?;
         let reader: Box<dyn Read + '_> = match compression {
             CompressionMethod::STORE => Box::new(entry.data()),
             _ => Box::new(DeflateDecoder::new(entry.data())),
@@ -48,7 +52,7 @@ impl<'a> Package<'a> {
         let mut bytes = Vec::new();
         entry.verifying_reader(reader).take(self.bytes_left + 1).read_to_end(&mut bytes).map_err(damaged)?;
         self.bytes_left = self.bytes_left.checked_sub(bytes.len() as u64).ok_or(TOO_LARGE)?;
-        String::from_utf8(bytes).map(Some).map_err(damaged)
+        Ok(bytes)
     }
 
     /// Passes the nodes of an XML file to `visit`. A missing file has none.

@@ -2,14 +2,21 @@ use super::*;
 use crate::document::zip::zip;
 use crate::sheet::{decode_class_list, parse_students};
 
+const HYPERLINKS: &str =
+    r#"<hyperlinks><hyperlink ref="A1" location="x=1"/><hyperlink ref="A2" location="B7"/></hyperlinks>"#;
+
 fn archive(files: &[(&str, &str)]) -> Vec<u8> {
     zip(&files.iter().map(|(name, text)| (name.to_string(), text.to_string())).collect::<Vec<_>>())
 }
 
 /// A workbook with a hidden sheet, a cover sheet and these rows.
 fn xlsx(strings: &str, rows: &str) -> Vec<u8> {
-    let cover = r#"<worksheet><row><c t="inlineStr"><v>1</v><is><t>Networks</t></is></c></row></worksheet>"#;
+    let cover = r#"<worksheet><sheetData><row><c t="inlineStr"><v>1</v><is><t>Networks</t></is></c></row></sheetData></worksheet>"#;
     archive(&[
+        (
+            "_rels/.rels",
+            r#"<Relationships><Relationship Type="/relationships/officeDocument" Target="xl/workbook.xml"/></Relationships>"#,
+        ),
         (
             "xl/workbook.xml",
             r#"<workbook><sheet name="Old" state="hidden" r:id="a"/><sheet name="Cover" r:id="b"/>
@@ -17,18 +24,21 @@ fn xlsx(strings: &str, rows: &str) -> Vec<u8> {
         ),
         (
             "xl/_rels/workbook.xml.rels",
-            r#"<r><Relationship Id="a" Target="1.xml"/><Relationship Id="b" Target="1.xml"/>
-            <Relationship Id="c" Target="/xl/2.xml"/></r>"#,
+            r#"<Relationships><Relationship Id="a" Type="/worksheet" Target="1.xml"/>
+            <Relationship Id="b" Type="/worksheet" Target="1.xml"/>
+            <Relationship Id="c" Type="/worksheet" Target="/xl/2.xml"/></Relationships>"#,
         ),
         (
             "xl/styles.xml",
-            r#"<s><numFmt numFmtId="164" formatCode="dd\.mm\.yy"/><numFmt numFmtId="165" formatCode="[Red]0&quot;d&quot;"/>
+            r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="dd\.mm\.yy"/>
+            <numFmt numFmtId="165" formatCode="[Red]0&quot;d&quot;"/></numFmts>
             <cellStyleXfs><xf numFmtId="14"/></cellStyleXfs>
-            <cellXfs><xf numFmtId="0"/><xf numFmtId="164"/><xf numFmtId="165"/></cellXfs></s>"#,
+            <cellXfs><xf numFmtId="0"/><xf numFmtId="164"/><xf numFmtId="165"/>
+            <xf numFmtId="31"/><xf numFmtId="20"/></cellXfs></styleSheet>"#,
         ),
         ("xl/sharedStrings.xml", &format!("<sst>{strings}</sst>")),
         ("xl/1.xml", cover),
-        ("xl/2.xml", &format!("<x:worksheet>{rows}</x:worksheet>")),
+        ("xl/2.xml", &format!("<x:worksheet><x:sheetData>{rows}</x:sheetData>{HYPERLINKS}</x:worksheet>")),
     ])
 }
 
@@ -38,7 +48,7 @@ fn ods(rows: &str) -> Vec<u8> {
 
 #[test]
 fn excel_cells_keep_their_place_and_lose_their_markup() {
-    let strings = "<si><t>Name</t></si><si><r><t>Zo&#235;</t></r><r><t> \"Z\"\nLi</t></r><rPh><t>zoe</t></rPh></si>";
+    let strings = "<si><t>Name</t></si><si><r><t>Zo&#235;</t></r><r><t xml:space='preserve'> \"Z\"\nLi</t></r><rPh><t>zoe</t></rPh></si>";
     let rows = r#"<row r="2"><c r="B2" t="s"><v>0</v></c><c t="str"><f>A1</f><v>ID</v></c></row>
         <row><c r="A3" s="1"/><c t="s"><v>1</v></c><c s="2"><v>1.2345678E7</v></c>
         <c r="E3"><v>8.1999999999999993</v></c><c s="1"><v>36925.5</v></c></row>"#;
@@ -72,9 +82,40 @@ fn other_files_get_one_sentence() {
         (ods(""), "empty"),
         (ods("")[..60].to_vec(), "damaged"),
         (xlsx("", r#"<c t="s"><v>3</v></c>"#), "damaged"),
-        (xlsx("", r#"<row r="999999999"><c><v>3</v></c></row>"#), "too large"),
+        (xlsx("", r#"<row r="999999999"><c><v>3</v></c></row>"#), "damaged"),
+        (xlsx("", &(1..1_100).map(|row| format!(r#"<c r="XFD{row}"><v>3</v></c>"#)).collect::<String>()), "too large"),
+        (
+            archive(&[("xl/workbook.xml", ""), ("xl/styles.xml", &format!("{long}{}", "<xf/>".repeat(999)))]),
+            "too large",
+        ),
         (xlsx(&long, &r#"<c t="s"><v>0</v></c>"#.repeat(100)), "too large"),
     ] {
         assert!(read_workbook(&file).is_err_and(|error| error.contains(expected)), "{expected}");
+    }
+}
+
+#[test]
+fn escapes_dates_and_long_numbers_are_read() {
+    for (cell, expected) in [
+        (r#"<c t="s"><v>0</v></c>"#, "Bo Li Ng _x0041_"),
+        (r#"<c s="3"><v>37000</v></c>"#, "2001-04-19"),
+        (r#"<c s="4"><v>0.375</v></c>"#, "0.375"),
+        ("<c><v>2026123456789012</v></c>", "2026123456789012"),
+        ("<c><v>1.23456789012345E+17</v></c>", "1.23456789012345E+17"),
+    ] {
+        let file = xlsx("<si><t>Bo_x000B_Li_x000D_\nNg _x005F_x0041_</t></si>", &format!("<row>{cell}</row>"));
+        assert_eq!(read_workbook(&file).expect(cell)[1].text, expected);
+    }
+}
+
+#[test]
+fn hyperlinks_are_added_to_their_rows_on_request() {
+    let excel = r#"<row><c><v>7</v></c></row><row><c><f>HYPERLINK("x" &amp; "=2","8")</f><v>8</v></c></row>"#;
+    let libreoffice = r#"<t:table-row><t:table-cell><p><a l:href="x=1">7</a></p></t:table-cell></t:table-row>
+        <t:table-row><t:table-cell t:formula='of:=HYPERLINK("x=2";"8")'><p>8</p></t:table-cell></t:table-row>"#;
+    let last_text = |sheets: Result<Vec<Worksheet>, String>| sheets.expect("a workbook").pop().expect("a sheet").text;
+    for file in [xlsx("", excel), ods(libreoffice)] {
+        assert_eq!(last_text(read_workbook_with_links(&file, |address| address.contains('='))), "7\tx=1\n8\tx=2");
+        assert_eq!(last_text(read_workbook(&file)), "7\n8");
     }
 }
