@@ -1,7 +1,7 @@
 //! Detects a text's encoding and converts it to UTF-8.
 //!
-//! The standard library decodes UTF-8 and UTF-16. A general encoding library would add its East Asian tables to the
-//! page.
+//! The standard library decodes UTF-8 and UTF-16. `encoding_rs` cannot read text that mixes UTF-8 and Windows-1252, and
+//! would tie its East Asian tables to every kind of input. Only class lists and ZIP archives use it.
 
 use super::binary::{check_control_bytes, check_signature};
 

@@ -22,6 +22,8 @@ use table::RosterTable;
 const STUDENTS_MAX: usize = 2_000;
 /// Anything longer is not one student's name.
 const LINE_CHARS_MAX: usize = 300;
+/// This many students at the top show what a column holds. Later rows may differ without affecting the others.
+const LEADING_ROWS: usize = 2;
 
 /// Someone who gets a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,15 +72,11 @@ impl Roster {
             Some(table) if table.is_plain() && *selected == RosterColumns::default() => {
                 let line = table.header_line();
                 roster.summary = table.has_title().then(|| format!("the list starts after the header in line {line}"));
-                parse_plain_list(&list, line)?
+                parse_plain_list(&list, line, &mut roster.warnings)?
             }
-            Some(table) => {
-                let (entries, summary) = table.students(selected)?;
-                (roster.headers, roster.summary) = (table.headers(), Some(summary));
-                entries
-            }
+            Some(table) => table.students(selected, &mut roster)?,
             None => {
-                let mut entries = parse_plain_list(&list, 0)?;
+                let mut entries = parse_plain_list(&list, 0, &mut roster.warnings)?;
                 match first_line_without_data(&list) {
                     Some((line, text)) if is_title(&text, line, &entries) => {
                         entries.retain(|(other, _)| *other != line);
@@ -168,6 +166,16 @@ impl StudentLine {
         Ok(StudentLine { cells, seed_index })
     }
 
+    /// If a date beside a name stands in the seed's place, returns it and looks for the seed in the other cells.
+    fn skip_date(&mut self) -> Option<String> {
+        let date =
+            self.seed_index.map(|i| &self.cells[i]).filter(|cell| is_date(cell) && !self.name().is_empty())?.clone();
+        let others = || (0..self.cells.len()).filter(|&i| !is_date(&self.cells[i]));
+        self.seed_index =
+            [others().next_back(), others().next()].into_iter().flatten().find(|&i| is_number(&self.cells[i]));
+        Some(date)
+    }
+
     /// Without a number, the seed follows from the text, so that editing the list changes nobody else's sheet.
     fn seed(&self) -> Result<u64, String> {
         self.seed_index.map_or_else(|| Ok(seed_from_text(&self.cells.join(", "))), |i| parse_seed(&self.cells[i]))
@@ -183,11 +191,14 @@ impl StudentLine {
 }
 
 /// Reads one student per line, after the first `skipped` lines.
-fn parse_plain_list(list: &str, skipped: usize) -> Result<Vec<(usize, Student)>, String> {
-    let mut entries = Vec::new();
+fn parse_plain_list(list: &str, skipped: usize, warnings: &mut Vec<String>) -> Result<Vec<(usize, Student)>, String> {
+    let (mut entries, mut date_warning) = (Vec::new(), None);
     for (text, number) in list.lines().zip(1..).skip(skipped) {
         let locate = |error: String| format!("line {number}: {error}");
-        let line = StudentLine::parse(text).map_err(locate)?;
+        let mut line = StudentLine::parse(text).map_err(locate)?;
+        if let Some(date) = line.skip_date() {
+            date_warning.get_or_insert_with(|| locate(format!("dates such as {date} are not used as seeds")));
+        }
         let is_header = || text.starts_with("sep=") || line.cells.iter().any(|cell| headers::is_certain_header(cell));
         let name = line.name();
         if text.contains(char::is_alphanumeric)
@@ -197,6 +208,7 @@ fn parse_plain_list(list: &str, skipped: usize) -> Result<Vec<(usize, Student)>,
             entries.push((number, Student { name, seed: line.seed().map_err(locate)? }));
         }
     }
+    warnings.extend(date_warning);
     Ok(entries)
 }
 
@@ -227,6 +239,12 @@ fn parse_seed(cell: &str) -> Result<u64, String> {
 /// Includes the forms in which spreadsheets round long numbers.
 fn is_number(cell: &str) -> bool {
     cell.chars().all(|c| c.is_ascii_digit() || "+-.,E".contains(c)) && cell.contains(char::is_numeric)
+}
+
+/// Whether a cell is like 2001-04-19 or 19.4.2001.
+fn is_date(cell: &str) -> bool {
+    let lengths: Vec<usize> = cell.split(['-', '.']).map(str::len).collect();
+    is_number(cell) && matches!(lengths[..], [4, 1 | 2, 1 | 2] | [1 | 2, 1 | 2, 2 | 4])
 }
 
 fn is_email(cell: &str) -> bool {

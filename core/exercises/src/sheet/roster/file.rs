@@ -1,7 +1,7 @@
 //! Turns the file of a class list into text.
 
 use super::RosterColumns;
-use super::code_pages::CodePage;
+use super::code_pages;
 use super::table::RosterTable;
 use crate::spreadsheet::{Worksheet, is_office_file, read_workbook};
 use lightcone_base::decode::{DecodedText, decode};
@@ -29,10 +29,11 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     if decoded.notes.is_empty() || bytes.starts_with(GZIP_MAGIC) || is_mostly_utf8(bytes) {
         return Ok(decoded);
     }
-    match CodePage::detect(bytes) {
-        Some(page) => {
-            let note = format!("this file is not UTF-8 and was read as Windows-{}", page.number);
-            Ok(DecodedText { text: page.decode(bytes), notes: vec![note] })
+    match code_pages::detect(bytes) {
+        Some(encoding) => {
+            let note =
+                format!("this file is not UTF-8 and was read as {}", encoding.name().replace("windows", "Windows"));
+            Ok(DecodedText { text: encoding.decode_without_bom_handling(bytes).0.into(), notes: vec![note] })
         }
         None if has_foreign_script(bytes) => {
             Err("the encoding of this file is unknown; save it as .xlsx or as “CSV UTF-8”".into())

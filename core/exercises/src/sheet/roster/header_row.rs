@@ -4,7 +4,7 @@ use super::headers::{
     ColumnRole, column_role, is_ambiguous_header, is_certain_header, is_placeholder, is_summary_row, likely_column_role,
 };
 use super::table::cell;
-use super::{RosterColumns, is_email, is_number_or_email};
+use super::{LEADING_ROWS, RosterColumns, is_email, is_number_or_email};
 use lightcone_base::table::{CsvRow, read_csv};
 use std::cmp::Reverse;
 
@@ -132,11 +132,15 @@ fn split_at_colons(list: &str) -> Option<SplitList<'_>> {
 /// Whether `rows[i]` has a word above a column of numbers or addresses, and only titles above itself.
 fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
     let (row, below) = (&rows[i], &rows[i + 1..]);
+    // A late student may not have a number yet.
+    let fits = |(i, text): (usize, &str)| {
+        is_number_or_email(text) || i >= LEADING_ROWS && (text.is_empty() || is_placeholder(text))
+    };
     let heads_data = |(column, header): (usize, &String)| {
         header.contains(char::is_alphabetic)
             && !header.contains(char::is_numeric)
             && !is_placeholder(header)
-            && below.iter().all(|row| is_number_or_email(cell(row, column)))
+            && below.iter().map(|row| cell(row, column)).enumerate().all(fits)
     };
     row.cells.len() >= TABLE_COLUMNS_MIN
         && below.len() > 1

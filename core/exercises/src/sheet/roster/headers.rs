@@ -131,6 +131,9 @@ const GRADE_STEMS: &str = "point punkt score grade mark total quiz exam note not
 const OTHER_NUMBER_STEMS: &str =
     "time zeit date datum birth geburt download geladen phone telefon mobil year jahr postal zip plz";
 
+/// The same for the numbers of an exam's variants.
+const VARIANT_STEMS: &str = "varian warian вариант versi";
+
 /// What gradebooks have in the name column of rows that are not students.
 const SUMMARY_ROWS: &str = "pointspossible moglichepunkte pointspossibles puntosposibles puntipossibili \
                             pontospossiveis total average overallaverage median summe gesamt durchschnitt \
@@ -215,6 +218,10 @@ pub(super) fn is_grade_header(header: &str) -> bool {
 
 pub(super) fn is_measurement_header(header: &str) -> bool {
     is_grade_header(header) || has_word_starting_with(OTHER_NUMBER_STEMS, header)
+}
+
+pub(super) fn is_variant_header(header: &str) -> bool {
+    has_word_starting_with(VARIANT_STEMS, header)
 }
 
 pub(super) fn is_summary_row(name: &str) -> bool {

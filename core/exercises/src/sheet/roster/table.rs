@@ -1,20 +1,13 @@
 //! A class list with columns.
 
-use super::header_row::{SplitList, header_position, split_at_header};
-use super::headers::{
-    ColumnRole, column_role, is_grade_header, is_label, is_measurement_header, is_summary_row, likely_column_role,
-};
-use super::{
-    LINE_CHARS_MAX, RosterColumns, Student, StudentLine, is_email, is_number, is_number_or_email, parse_seed,
-    seed_from_text,
-};
-use lightcone_base::table::CsvRow;
-use std::collections::{BTreeMap, BTreeSet};
+mod seeds;
 
-/// Under an unknown header, numbers up to this may be marks or groups.
-const GRADE_MAX: u64 = 100;
-/// The longest mark, such as "100.00 %". Longer text under "Note" is a remark.
-const GRADE_BYTES_MAX: usize = 8;
+use super::header_row::{SplitList, header_position, split_at_header};
+use super::headers::{ColumnRole, column_role, is_label, is_summary_row, likely_column_role};
+use super::{LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, Student, StudentLine, is_email, is_number_or_email};
+use lightcone_base::table::CsvRow;
+use std::collections::BTreeSet;
+
 /// The summary names this many of the skipped lines.
 const NAMED_LINES_MAX: usize = 5;
 
@@ -144,7 +137,10 @@ impl<'a> RosterTable<'a> {
         let is_text = |cell: &str| !cell.is_empty() && !is_number_or_email(cell) && !cell.contains(':');
         let may_be_name = |column: usize| {
             self.roles.get(column) == Some(&None)
-                && self.values(column).all(is_text)
+                && self
+                    .values(column)
+                    .enumerate()
+                    .all(|(i, text)| is_text(text) || i >= LEADING_ROWS && text.is_empty())
                 && 2 * self.values(column).collect::<BTreeSet<_>>().len() > self.rows.len()
         };
         let Some(first) = (0..self.roles.len()).find(|&column| may_be_name(column)) else {
@@ -155,16 +151,22 @@ impl<'a> RosterTable<'a> {
         if is_part && !self.has_known_header() && may_be_name(first + 1) { vec![first, first + 1] } else { vec![first] }
     }
 
-    /// The column of the seed or the student number.
-    fn id_column(&self, selected: &RosterColumns) -> Option<usize> {
-        let find = |roles: &Roles| {
+    /// The columns with seeds or student numbers, the best one first.
+    fn id_columns(&self, selected: &RosterColumns) -> Vec<usize> {
+        let find = |roles: &Roles| -> Vec<usize> {
             let preferred = [ColumnRole::Seed, ColumnRole::StudentNumber, ColumnRole::Number];
-            preferred.into_iter().find_map(|role| self.find_column(roles, role, |_| true))
+            let columns =
+                preferred.into_iter().flat_map(|role| (0..roles.len()).filter(move |&i| roles[i] == Some(role)));
+            columns.filter(|&column| self.values(column).any(|cell| !cell.is_empty())).collect()
         };
         // Other lists keep the seeds that follow from their names.
         let has_more_names = self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
         let needs_likely_roles = selected.name.is_empty() && (!self.has_known_header() || has_more_names);
-        find(&self.roles).or_else(|| find(&self.likely_roles).filter(|_| needs_likely_roles))
+        let mut columns = find(&self.roles);
+        if needs_likely_roles {
+            columns.extend(find(&self.likely_roles));
+        }
+        columns
     }
 
     /// The column that tells namesakes apart.
@@ -185,22 +187,26 @@ impl<'a> RosterTable<'a> {
         columns.iter().map(|&column| format!("“{}”", self.header.cells[column])).collect::<Vec<_>>().join(" and ")
     }
 
-    /// The students with their lines, and a sentence that says which columns were used.
-    pub(super) fn students(&self, selected: &RosterColumns) -> Result<(Vec<(usize, Student)>, String), String> {
+    /// The students with their lines. Notes in `roster` how they were read.
+    pub(super) fn students(
+        &self,
+        selected: &RosterColumns,
+        roster: &mut Roster,
+    ) -> Result<Vec<(usize, Student)>, String> {
         let mut names =
             selected.name.iter().map(|header| self.selected_column(header)).collect::<Result<Vec<_>, _>>()?;
         if names.is_empty() {
             names = self.name_columns();
         }
-        let id = match &selected.seed {
-            Some(header) => Some(self.selected_column(header)?),
-            None => self.id_column(selected),
+        let ids = match &selected.seed {
+            Some(header) => vec![self.selected_column(header)?],
+            None => self.id_columns(selected),
         };
+        let id = ids.first().copied();
         let listed = self.student_rows(&names, id)?;
-        let line_seeds = if selected.seed.is_none() { self.line_seeds(&listed) } else { None };
-        let (seeds, source) = match line_seeds {
-            Some(line_seeds) => line_seeds,
-            None => (self.column_seeds(&listed, id)?, id.map_or("the names".into(), |id| self.describe_columns(&[id]))),
+        let seeds::Seeds { values, source, warnings } = match selected.seed {
+            Some(_) => self.column_seeds(&listed, id)?,
+            None => self.automatic_seeds(&listed, &ids)?,
         };
         let names =
             if names.is_empty() { "no names".into() } else { format!("names from {}", self.describe_columns(&names)) };
@@ -209,8 +215,10 @@ impl<'a> RosterTable<'a> {
             line => format!("line {line} is the header"),
         };
         let summary = format!("{header}; using {names}, and seeds from {source}{}", self.describe_skipped(&listed));
-        let entries = listed.into_iter().zip(seeds).map(|((row, name), seed)| (row.line, Student { name, seed }));
-        Ok((entries.collect(), summary))
+        roster.headers = self.headers();
+        roster.summary = Some(summary);
+        roster.warnings.extend(warnings);
+        Ok(listed.into_iter().zip(values).map(|((row, name), seed)| (row.line, Student { name, seed })).collect())
     }
 
     /// The rows that are students, each with its name.
@@ -277,72 +285,5 @@ impl<'a> RosterTable<'a> {
                 lines.len() - NAMED_LINES_MAX
             ),
         }
-    }
-
-    /// The seeds that the rows have as lines of a plain list, and their source. `None` if these are marks or the like,
-    /// or if they ignore a Seed column.
-    fn line_seeds(&self, listed: &[Listed<'_, 'a>]) -> Option<(Vec<u64>, String)> {
-        let (mut seeds, mut by_column) = (Vec::new(), BTreeMap::<usize, Vec<u64>>::new());
-        let seed_column = self.find_column(&self.roles, ColumnRole::Seed, |_| true);
-        for (row, _) in listed {
-            let line = StudentLine::parse(row.source).ok().filter(|_| !row.source.contains('\n'))?;
-            // A plain list knows no colons, so it would take the whole row for a name.
-            if line.cells.len() == 1 && row.cells.len() > 2 && row.source.matches(':').count() + 1 >= row.cells.len() {
-                return None;
-            }
-            let seed = line.seed().ok()?;
-            seeds.push(seed);
-            match line.seed_index {
-                Some(i) => {
-                    let first = row.cells.iter().position(|cell| !cell.is_empty())?;
-                    let column = if i == 0 { first } else { row.cells.len() - 1 };
-                    by_column.entry(column).or_default().push(seed);
-                }
-                None if seed_column.is_some_and(|column| !cell(row, column).is_empty()) => return None,
-                None if self.has_grade(row) => return None,
-                None => {}
-            }
-        }
-        let columns: Vec<usize> = by_column.keys().copied().collect();
-        by_column.iter().all(|(column, numbers)| self.identifies_students(*column, numbers)).then(|| {
-            (seeds, if columns.is_empty() { "the text of each row".into() } else { self.describe_columns(&columns) })
-        })
-    }
-
-    fn has_grade(&self, row: &CsvRow<'_>) -> bool {
-        let is_short = |cell: &String| (1..=GRADE_BYTES_MAX).contains(&cell.len());
-        self.header.cells.iter().zip(&row.cells).any(|(header, cell)| is_short(cell) && is_grade_header(header))
-    }
-
-    fn identifies_students(&self, column: usize, numbers: &[u64]) -> bool {
-        let Some(role) = self.roles.get(column) else { return false };
-        let are_distinct = numbers.iter().collect::<BTreeSet<_>>().len() == numbers.len();
-        let counts_rows = numbers.iter().copied().eq(1..=numbers.len() as u64);
-        match role {
-            Some(ColumnRole::Seed | ColumnRole::StudentNumber) => true,
-            Some(_) => are_distinct,
-            None if is_measurement_header(&self.header.cells[column]) => false,
-            None => counts_rows || are_distinct && numbers.iter().all(|number| *number > GRADE_MAX),
-        }
-    }
-
-    /// The seeds from the column `id`, or from the name where it is empty.
-    fn column_seeds(&self, listed: &[Listed<'_, 'a>], id: Option<usize>) -> Result<Vec<u64>, String> {
-        let (login, mut seen) = (self.login_column(), BTreeSet::new());
-        let repeated: BTreeSet<&String> =
-            listed.iter().map(|(_, name)| name).filter(|name| !seen.insert(*name)).collect();
-        let seed = |(row, name): &Listed<'_, 'a>| match id.map_or("", |id| cell(row, id)) {
-            "" => Ok(seed_from_text(&match login.filter(|_| repeated.contains(name)) {
-                Some(login) => format!("{name}, {}", cell(row, login)),
-                None => name.clone(),
-            })),
-            // A number such as 1,2E+11 has lost digits in a spreadsheet, while 12-345-678 is an id like any text.
-            text if is_number(text) && (text.contains('E') || !text[1..].contains('-')) => {
-                let whole = [".0", ".00", ",0", ",00"].iter().find_map(|zeros| text.strip_suffix(zeros));
-                parse_seed(whole.unwrap_or(text)).map_err(|error| format!("line {}: {error}", row.line))
-            }
-            text => Ok(text.replace(char::is_whitespace, "").parse().unwrap_or_else(|_| seed_from_text(text))),
-        };
-        listed.iter().map(seed).collect()
     }
 }

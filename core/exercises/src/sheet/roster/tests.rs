@@ -94,7 +94,9 @@ fn the_header_tells_the_code_page_and_an_unknown_one_is_refused() {
         (&b"Nazwisko;Imi\xea\n\xafak;Micha\xb3"[..], Ok("Nazwisko;Imię\nŻak;Michał")),
         (b"\xd4.\xc8.\xce.\n\xcb\xe8 \xc1\xee", Ok("Ф.И.О.\nЛи Бо")),
         (b"Name\nJ\xe4\xe4skel\xe4inen", Ok("Name\nJääskeläinen")),
-        (b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7", Err("CSV UTF-8")),
+        (b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7", Ok("姓名\n王小明")),
+        (b"\x8e\x81\x96\xbc\n\x93\x63\x92\x86", Ok("氏名\n田中")),
+        (b"\xcd\xf5\xd0\xa1\xc3\xf7", Err("CSV UTF-8")),
         (b"<table><tr><td>Bo</td></tr></table>", Err("web page")),
         (b"[{\"name\": \"Bo\"}]", Err("JSON")),
     ] {
@@ -156,4 +158,60 @@ fn the_lecturer_can_choose_other_columns() {
     let summary = "line 1 is the header; using names from “Ukoo” and “Jina”, and seeds from “Namba”";
     assert_eq!(roster.summary.as_deref(), Some(summary));
     assert!(Roster::read(list, &choose("ID")).is_err_and(|error| error.contains("no column “ID” (available: Jina,")));
+}
+
+#[test]
+fn late_students_with_unusual_rows_change_no_other_sheet() {
+    let rows = ["Al,501,a@x,", "Bo,502,b@x,", "Cy,503,c@x,"];
+    let long = "x".repeat(LINE_CHARS_MAX);
+    for header in ["Remarks", "Notes", "Points", "Phone", "Seed"] {
+        let read = |rows: &[&str]| read_roster(&format!("Name,ID,Email,{header}\n{}", rows.join("\n"))).students;
+        let before = read(&rows);
+        for last in ["2031-03-04", "7", "late", "\"two\nlines\"", "x,y,9", &long] {
+            let late = format!("Di,504,d@x,{last}");
+            for position in usize::from(headers::is_grade_header(header))..=rows.len() {
+                let mut after = read(&[&rows[..position], &[&late], &rows[position..]].concat());
+                after.remove(position);
+                assert_eq!(after, before, "{header}: {last} at {position}");
+            }
+        }
+    }
+}
+
+#[test]
+fn repeated_or_missing_values_of_late_students_change_no_other_sheet() {
+    for (list, late) in [
+        ("Name,Kennziffer\nAl,7001\nBo,7002\nCy,7003", "Di,7003\nEd,5"),
+        ("Pos,Name\n1,Al\n2,Bo\n3,Cy", "9,Di"),
+        ("Nr,Name,ID,Email\n1,Al,501,a@x\n2,Bo,502,b@x\n3,Cy,503,c@x", "3,Di,504,d@x"),
+        ("Name,Email,Points\nAl,a@x,1\nBo,b@x,2", "Bo,b2@x,"),
+        ("Name,Seed,ID,Points\nAl,,501,1\nBo,,502,2", "Cy,9,503,3"),
+        ("Name,ID,Email,Points\nAl,501,a@x,\nBo,502,b@x,2\nCy,503,c@x,3", "Di,504,d@x,\nEd,505,e@x,1"),
+        ("Name,ID,Email,Since\nAl,501,a@x,", "Bo,502,b@x,1.3.2031\nCy,503,c@x,2.3.2031"),
+        ("Jina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502", "Di,,"),
+    ] {
+        assert!(read_roster(&format!("{list}\n{late}")).students.starts_with(&read_roster(list).students), "{list}");
+    }
+}
+
+#[test]
+fn a_warning_says_how_to_get_the_seeds_of_earlier_versions() {
+    for (list, header, option, former) in [
+        ("Name,Variant\nAl,1\nBo,2\nCy,1", "Variant", "Variant", "Al=1 / Bo=2 / Cy=1"),
+        ("Exam version,Name\n3,Al\n4,Bo", "Exam version", "\"Exam version\"", "Al=3 / Bo=4"),
+        ("Name,ID,Email,Since\nAl,501,a@x,\nBo,502,b@x,1.3.2031", "ID", "ID", "Al=501 / Bo=502"),
+    ] {
+        assert!(read_roster(list).warnings[0].contains(&format!("--seed-column {option}")), "{list}");
+        let selected = RosterColumns { name: Vec::new(), seed: Some(header.into()) };
+        assert_eq!(format_roster(&Roster::read(list, &selected).expect(list)), former);
+    }
+    assert_eq!(read_roster("Name,Variant\nAl,1\nBo,2\nCy,3\nDi,1").students, read_roster("Al\nBo\nCy\nDi").students);
+    assert!(read_roster("Name,Variant\nAl,1\nBo,2").warnings[0].contains("before you add students"));
+}
+
+#[test]
+fn a_date_in_a_plain_list_is_not_a_seed() {
+    let roster = read_roster("Al,2001-04-19\nBo,502,20.4.2001");
+    assert_eq!(format_roster(&roster), format!("Al={} / Bo=502", seed_from_text("Al, 2001-04-19")));
+    assert_eq!(roster.warnings, ["line 1: dates such as 2001-04-19 are not used as seeds"]);
 }
