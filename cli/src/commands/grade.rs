@@ -3,6 +3,8 @@
 mod answers;
 mod feedback;
 mod files;
+mod layout;
+mod names;
 mod programs;
 mod worker;
 
@@ -119,10 +121,18 @@ impl Grader {
         header.extend((1..=tasks).map(|task| format!("Task {task}")));
         header.extend([format!("Total of {max_points}"), "File".into(), "Remarks".into()]);
         let (mut table, mut names) = (vec![header], BTreeSet::new());
+        let mut previous = None;
         for (i, file) in files.iter().enumerate() {
             show_progress_bar(i, files.len(), &format!("{i} of {} graded", files.len()));
             for AnswerEntry { location: place, answer } in find_entries(file) {
-                let (mut row, mut remarks) = match answer.and_then(|candidate| candidate.read()) {
+                let answer = answer.and_then(|candidate| candidate.read());
+                // Moodle lets a student hand in both the file and the link.
+                if let (Some(student), Ok(answer)) = (layout::moodle_student(&file.name), &answer)
+                    && previous.replace((student, answer.clone())) == previous
+                {
+                    continue;
+                }
+                let (mut row, mut remarks) = match answer {
                     Ok(answer) => self.grade(&answer, &file.name)?,
                     Err(reason) => (vec![String::new(); tasks + 2], vec![reason]),
                 };

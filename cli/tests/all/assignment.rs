@@ -219,3 +219,19 @@ fn each_faulty_step_is_reported_with_its_line() {
     assert_eq!(output.status.code(), Some(2));
     assert!(errors.contains("faulty.md:7: there is no scenario x") && errors.contains("faulty.md:22: "), "{errors}");
 }
+
+#[test]
+fn an_answer_that_one_student_hands_in_twice_gets_one_row() {
+    let file = answer_file("A", &SOLUTION);
+    let link = link_packing::link_with_content("https://example.edu/", &file).expect("a link");
+    let page = format!("<META http-equiv=\"Refresh\" content=\"0; url={link}\"><a href=\"{link}\">here</a>");
+    let table = format!("Who,Text,Address\nd,{}…,{link}", &link[..80]);
+    let files = [
+        ("a_1_assignsubmission_file/a.json", file.as_bytes()),
+        ("a_1_assignsubmission_onlinetext/a.html", link.as_bytes()),
+        ("b_2_assignsubmission_file/copied.json", file.as_bytes()),
+        ("c.html", page.as_bytes()),
+        ("d.csv", table.as_bytes()),
+    ];
+    assert_rows(&grade("twice", &files), &["5,a_1", "5,b_2", "5,c.html", "5,d.csv"]);
+}

@@ -23,6 +23,8 @@ mod released;
 mod released_files;
 mod render;
 mod run;
+#[cfg(feature = "python")]
+mod submissions;
 mod terminal;
 #[cfg(feature = "python")]
 mod testing;

@@ -6,15 +6,17 @@ use crate::terminal::Failure;
 use lightcone_core::base::decode::decode;
 use lightcone_core::base::format::shorten;
 use lightcone_core::base::table::{CsvRow, read_csv};
-use lightcone_core::exercises::spreadsheet::read_workbook;
-use lightcone_guides::submission::AnswerCandidate;
+use lightcone_core::exercises::spreadsheet::read_workbook_with_links;
+use lightcone_guides::link_packing::unpack;
+use lightcone_guides::submission::{AnswerCandidate, Submission};
+use std::collections::BTreeSet;
 
 /// Enough of a table's row to recognise the student.
 const EXCERPT_CHARS_MAX: usize = 60;
 
 const WORD_PROCESSOR_EXTENSIONS: [&str; 6] = ["doc", "docm", "docx", "odt", "pages", "rtf"];
 const PICTURE_EXTENSIONS: [&str; 4] = ["png", "jpg", "jpeg", "heic"];
-const WORKBOOK_EXTENSIONS: [&str; 2] = ["xlsx", "ods"];
+const WORKBOOK_EXTENSIONS: [&str; 3] = ["xlsx", "xlsm", "ods"];
 const NO_ANSWER: &str = "This is not an answer file, and it contains no answer link.";
 
 /// Documents and pictures are often large, and have no answer that could be found.
@@ -45,17 +47,48 @@ pub(super) fn find_entries(file: &HandedIn) -> Vec<AnswerEntry> {
     let found = AnswerCandidate::find_all(&text);
     match found.first() {
         Some(AnswerCandidate::Link(_)) if has_extension(&file.name, &["csv", "tsv"]) => table_entries(&text, b",;\t"),
+        Some(_) if is_page_of_one_student(&file.name, &text) => {
+            without_repeats(found).into_iter().map(Ok).map(entry).collect()
+        }
         Some(_) => found.into_iter().map(Ok).map(entry).collect(),
         None => vec![entry(Err(NO_ANSWER.into()))],
     }
+}
+
+/// Canvas saves a student's text as a page, and an address as a page that both redirects and links to it. In other
+/// files, equal links may come from different students.
+fn is_page_of_one_student(name: &str, text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    let mut meta_tags = text.split("<meta").skip(1).filter_map(|rest| rest.split('>').next());
+    name.ends_with("_link.html") || name.ends_with("_text.html") || meta_tags.any(|tag| tag.contains("refresh"))
+}
+
+/// Keeps each of one student's answers once. A link's text may show only the start of its address.
+fn without_repeats(mut found: Vec<AnswerCandidate>) -> Vec<AnswerCandidate> {
+    let content = |(AnswerCandidate::File(text) | AnswerCandidate::Link(text)): &AnswerCandidate| text.clone();
+    let mut seen = BTreeSet::new();
+    found.retain(|candidate| seen.insert(content(candidate)));
+    found.retain(|candidate| {
+        let start = content(candidate);
+        !seen.range(start.clone()..).nth(1).is_some_and(|longer| longer.starts_with(&start))
+    });
+    found
+}
+
+/// Whether an address holds an answer, even a damaged one. A table's header may link to the assignment instead.
+fn is_answer_link(address: &str) -> bool {
+    AnswerCandidate::find_all(address).iter().any(|candidate| match candidate {
+        AnswerCandidate::Link(packed) => unpack(packed).is_none_or(|text| Submission::is_answer_file(&text)),
+        AnswerCandidate::File(_) => false,
+    })
 }
 
 /// The entries of the sheets that have links, as in the export of a form. `None` for other files than workbooks.
 fn workbook_entries(file: &HandedIn) -> Option<Result<Vec<AnswerEntry>, String>> {
     let sheets = match &file.content {
         _ if !has_extension(&file.name, &WORKBOOK_EXTENSIONS) => return None,
-        Content::OnDisk(path) if path.is_file() => read_workbook(&read_bytes(path).ok()?.1),
-        Content::Unpacked(bytes) => read_workbook(bytes),
+        Content::OnDisk(path) if path.is_file() => read_workbook_with_links(&read_bytes(path).ok()?.1, is_answer_link),
+        Content::Unpacked(bytes) => read_workbook_with_links(bytes, is_answer_link),
         _ => return None,
     };
     Some(sheets.map_err(|reason| unreadable(&reason)).and_then(|sheets| {
@@ -95,9 +128,7 @@ fn table_entries(text: &str, delimiters: &[u8]) -> Vec<AnswerEntry> {
     let rows = delimiters.iter().map(|&delimiter| read_csv(text, delimiter)).min_by_key(rank).unwrap_or_default();
     let mut entries = Vec::new();
     for row in &rows[count_header_rows(&rows)..] {
-        let mut found: Vec<AnswerCandidate> =
-            row.cells.iter().flat_map(|cell| AnswerCandidate::find_all(cell)).collect();
-        found.dedup();
+        let found = without_repeats(row.cells.iter().flat_map(|cell| AnswerCandidate::find_all(cell)).collect());
         let texts: Vec<&str> =
             row.cells.iter().map(String::as_str).filter(|cell| !cell.is_empty() && !cell.contains("://")).collect();
         let location = Some(match shorten(&texts.join(", "), EXCERPT_CHARS_MAX) {

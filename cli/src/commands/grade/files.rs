@@ -3,18 +3,22 @@
 //! Moodle's download has a folder or a name prefix for each student, and Canvas's has a name prefix. In both, a
 //! student's file may be an archive too. Archives are unpacked in memory, so their paths never reach the file system.
 
-use crate::terminal::{Failure, file_error};
+use super::layout::{moodle_student, remove_clutter, split_path};
+use super::names::NameEncoding;
+use crate::terminal::{Failure, file_error, warn};
 use flate2::read::DeflateDecoder;
 use lightcone_core::base::format::with_thousands;
-use rawzip::{CompressionMethod, RECOMMENDED_BUFFER_SIZE, ReaderAt, ZipArchive, ZipArchiveEntryWayfinder};
+use rawzip::extra_fields::ExtraFieldId;
+use rawzip::{
+    CompressionMethod, RECOMMENDED_BUFFER_SIZE, ReaderAt, ZipArchive, ZipArchiveEntryWayfinder, ZipFileHeaderRecord,
+};
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Cursor, Read, Seek};
 use std::path::{Path, PathBuf};
 
-/// Files that operating systems add to folders and archives, besides hidden ones.
-const IGNORED_FILES: [&str; 3] = ["__MACOSX", "Thumbs.db", "desktop.ini"];
-/// The libraries of a virtual environment, which students often pack with their work.
-const LIBRARY_FOLDER: &str = "site-packages";
+/// Deeper folders of an archive are left out of a path, since the work on a path grows with the square of its length.
+const PATH_PARTS_MAX: usize = 64;
 
 /// What an archive may unpack to.
 #[derive(Clone, Copy)]
@@ -48,10 +52,6 @@ pub(super) fn has_extension(name: &str, known: &[&str]) -> bool {
     name.rsplit_once('.').is_some_and(|(_, extension)| known.iter().any(|k| extension.eq_ignore_ascii_case(k)))
 }
 
-fn is_ignored(name: &str) -> bool {
-    name.starts_with('.') || IGNORED_FILES.contains(&name)
-}
-
 /// The files below a folder in sorted order, or the file itself.
 pub(super) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let mut paths = Vec::new();
@@ -68,9 +68,6 @@ pub(super) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 fn collect_files(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let (entry, before) = (entry?, files.len());
-        if is_ignored(&entry.file_name().to_string_lossy()) {
-            continue;
-        }
         if !entry.file_type()?.is_dir() || collect_files(&entry.path(), files).is_err() || files.len() == before {
             files.push(entry.path());
         }
@@ -93,32 +90,40 @@ pub(super) struct Unpacker {
 impl Unpacker {
     /// Names the `paths` that [`list`] found in `folder`, and replaces each archive with its files.
     pub(super) fn expand(&self, folder: &Path, paths: &[PathBuf]) -> Result<Vec<HandedIn>, Failure> {
+        let unpack = |path: &Path, quota| {
+            let file = File::open(path).map_err(|e| e.to_string())?;
+            self.unpack(&path.to_string_lossy(), file, quota, false)
+        };
         let mut files = Vec::new();
-        for path in paths {
-            let relative = path.strip_prefix(folder).ok().filter(|_| path != folder).unwrap_or(path);
-            let name = relative.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/");
-            let unpack = |quota| {
-                let file = File::open(path).map_err(|e| e.to_string())?;
-                self.unpack(file, quota, false)
-            };
-            if !has_extension(&name, &["zip"]) || !path.is_file() {
-                files.push(HandedIn { name, content: Content::OnDisk(path.clone()) });
-            } else if path == folder {
-                files.extend(unpack(DOWNLOAD_QUOTA).map_err(|problem| file_error(path, problem))?);
-            } else {
-                files.extend(below(name, unpack(STUDENT_QUOTA)));
+        for (name, path) in name_paths(folder, paths) {
+            match path {
+                None => files.push(HandedIn { content: Content::OnDisk(folder.join(&name)), name }),
+                Some(path) if !has_extension(&name, &["zip"]) || !path.is_file() => {
+                    files.push(HandedIn { name, content: Content::OnDisk(path.clone()) })
+                }
+                Some(path) if path == folder => {
+                    files.extend(unpack(path, DOWNLOAD_QUOTA).map_err(|problem| file_error(path, problem))?)
+                }
+                Some(path) => files.extend(below(name, unpack(path, STUDENT_QUOTA))),
             }
         }
+        remove_unpacked_archives(&mut files);
         Ok(files)
     }
 
     /// The files of an archive in sorted order. The error is a clause.
-    fn unpack(&self, reader: impl Read + Seek, quota: Quota, is_nested: bool) -> Result<Vec<HandedIn>, String> {
+    fn unpack(
+        &self,
+        path: &str,
+        reader: impl Read + Seek,
+        quota: Quota,
+        is_nested: bool,
+    ) -> Result<Vec<HandedIn>, String> {
         let not_an_archive = |_| "it is not a ZIP archive, or it is damaged";
         let mut buffer = vec![0; RECOMMENDED_BUFFER_SIZE];
         let archive = ZipArchive::from_seekable(reader, &mut buffer).map_err(not_an_archive)?;
         let (mut files, mut total_bytes) = (Vec::new(), 0);
-        for (name, location) in list_members(&archive, &mut buffer).map_err(not_an_archive)? {
+        for (name, location) in list_members(path, &archive, &mut buffer).map_err(not_an_archive)? {
             let is_archive = has_extension(&name, &["zip"]);
             let bytes_max = if is_archive { STUDENT_QUOTA.bytes } else { self.file_bytes_max };
             let content = match location {
@@ -133,7 +138,8 @@ impl Unpacker {
             };
             match content {
                 Content::Unpacked(bytes) if is_archive => {
-                    let inner = below(name, self.unpack(Cursor::new(bytes), STUDENT_QUOTA, true));
+                    let unpacked = self.unpack(&name, Cursor::new(bytes), STUDENT_QUOTA, true);
+                    let inner = below(name, unpacked);
                     total_bytes += inner.iter().map(HandedIn::unpacked_bytes).sum::<u64>();
                     files.extend(inner);
                 }
@@ -152,7 +158,60 @@ impl Unpacker {
     }
 }
 
+/// The names of the files on disk with their paths, and of the empty folders without.
+fn name_paths<'a>(folder: &Path, paths: &'a [PathBuf]) -> Vec<(String, Option<&'a PathBuf>)> {
+    let relative = |path: &'a PathBuf| {
+        path.strip_prefix(folder).ok().filter(|_| path != folder).unwrap_or(path).as_os_str().as_encoded_bytes()
+    };
+    let encoding = NameEncoding::detect(paths.iter().map(relative));
+    encoding.warning().inspect(|warning| warn(format!("{}: {warning}", folder.display())));
+    let name = |path| encoding.decode(relative(path)).replace(std::path::MAIN_SEPARATOR, "/");
+    let entries = paths.iter().map(|path| (name(path), (!path.is_dir()).then_some(path))).collect();
+    if folder.is_file() { entries } else { remove_clutter(entries, warn) }
+}
+
+/// Removes each archive whose files also lie beside it, so that its student is not graded twice.
+fn remove_unpacked_archives(files: &mut Vec<HandedIn>) {
+    let by_name: BTreeMap<&str, &HandedIn> = files.iter().map(|file| (file.name.as_str(), file)).collect();
+    let mut is_unpacked = BTreeMap::<String, bool>::new();
+    for file in files.iter().filter(|file| !matches!(file.content, Content::Skipped)) {
+        let Some((archive, member)) = split_at_archive(&file.name) else { continue };
+        let has_copy_in = |folder: &str| {
+            let copy = by_name.get(format!("{folder}/{member}").trim_start_matches('/'));
+            matches!((copy, &file.content), (Some(copy), Content::Unpacked(bytes)) if copy.has_content(bytes))
+        };
+        let (folder, stem) = (split_path(archive).0, &archive[..archive.len() - ".zip".len()]);
+        // Otherwise an equal file in the same folder may be another student's.
+        let names_student = moodle_student(folder).is_some()
+            || moodle_student(member).is_some()
+            || member.split('/').next() == Some(split_path(stem).1);
+        *is_unpacked.entry(archive.into()).or_insert(true) &= has_copy_in(stem) || names_student && has_copy_in(folder);
+    }
+    is_unpacked.retain(|_, is_unpacked| *is_unpacked);
+    for archive in is_unpacked.keys() {
+        warn(format!("{archive}: skipped, because the same files are unpacked beside it"));
+    }
+    files.retain(|file| split_at_archive(&file.name).is_none_or(|(archive, _)| !is_unpacked.contains_key(archive)));
+}
+
+/// The outermost archive in a path, and the path within it.
+fn split_at_archive(path: &str) -> Option<(&str, &str)> {
+    let end = path.to_ascii_lowercase().find(".zip/")? + ".zip".len();
+    Some((&path[..end], &path[end + 1..]))
+}
+
 impl HandedIn {
+    fn has_content(&self, expected: &[u8]) -> bool {
+        match &self.content {
+            Content::Unpacked(bytes) => bytes == expected,
+            Content::OnDisk(path) => {
+                path.metadata().is_ok_and(|file| file.is_file() && file.len() == expected.len() as u64)
+                    && fs::read(path).is_ok_and(|bytes| bytes == expected)
+            }
+            _ => false,
+        }
+    }
+
     fn unpacked_bytes(&self) -> u64 {
         if let Content::Unpacked(bytes) = &self.content { bytes.len() as u64 } else { 0 }
     }
@@ -172,23 +231,35 @@ type Location = (ZipArchiveEntryWayfinder, CompressionMethod);
 
 /// The sorted names of an archive's files with their locations, and of its empty folders without.
 fn list_members(
+    path: &str,
     archive: &ZipArchive<impl ReaderAt>,
     buffer: &mut [u8],
 ) -> Result<Vec<(String, Option<Location>)>, rawzip::Error> {
     let (mut members, mut entries) = (Vec::new(), archive.entries(buffer));
     while let Some(entry) = entries.next_entry()? {
-        let name = String::from_utf8_lossy(entry.file_path().as_bytes());
-        let parts: Vec<String> =
-            name.split(['/', '\\']).filter(|part| !["", ".", ".."].contains(part)).map(String::from).collect();
-        if !parts.is_empty() && !parts.iter().any(|part| is_ignored(part) || part == LIBRARY_FOLDER) {
-            let is_file = !name.ends_with(['/', '\\']);
-            members.push((parts, is_file.then(|| (entry.wayfinder(), entry.compression_method()))));
-        }
+        members.push((member_name(&entry), (entry.wayfinder(), entry.compression_method())));
     }
-    members.sort_by(|a, b| a.0.cmp(&b.0));
-    let has_children = |i: usize| members.get(i + 1).is_some_and(|(next, _)| next.starts_with(&members[i].0));
-    let listed = members.iter().enumerate().filter(|(i, (_, location))| location.is_some() || !has_children(*i));
-    Ok(listed.map(|(_, (parts, location))| (parts.join("/"), *location)).collect())
+    let warn_here = |warning: String| warn(format!("{path}: {warning}"));
+    let encoding = NameEncoding::detect(members.iter().map(|(name, _)| name.as_slice()));
+    encoding.warning().into_iter().for_each(warn_here);
+    let decode = |(name, location): (Vec<u8>, Location)| {
+        let name = encoding.decode(&name);
+        let mut parts = name.split(['/', '\\']).filter(|part| !["", ".", ".."].contains(part));
+        let last = parts.next_back();
+        let parts: Vec<&str> = parts.take(PATH_PARTS_MAX).chain(last).collect();
+        (parts.join("/"), (!name.ends_with(['/', '\\'])).then_some(location))
+    };
+    Ok(remove_clutter(members.into_iter().map(decode).collect(), warn_here))
+}
+
+/// Prefers the UTF-8 name that some programs add to one in a code page. It is valid while its checksum matches that one.
+fn member_name(entry: &ZipFileHeaderRecord<'_>) -> Vec<u8> {
+    const VERSION: u8 = 1;
+    let name = entry.file_path().as_bytes().to_vec();
+    let field = entry.extra_fields().find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH);
+    let unicode =
+        field.and_then(|(_, data)| data.strip_prefix(&[VERSION])?.strip_prefix(&rawzip::crc32(&name).to_le_bytes()));
+    unicode.filter(|unicode| !unicode.is_empty()).map_or(name, <[u8]>::to_vec)
 }
 
 /// Counts the bytes as they come, because the size that an archive states may be false.

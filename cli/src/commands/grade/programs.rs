@@ -2,6 +2,7 @@
 
 use super::feedback::{self, FeedbackFolder};
 use super::files::{self, Content, HandedIn, Unpacker, has_extension};
+use super::layout::{split_path, without_program};
 use super::{Options, format_table};
 use crate::output::{check_outputs, is_replaceable, write_file};
 use crate::terminal::{Failure, file_error, print_message, show_progress, show_progress_bar, warn};
@@ -10,7 +11,6 @@ use crate::testing::{PROGRAM_BYTES_MAX, TestsFile, format_points, read_program};
 use lightcone_core::base::table::csv;
 use lightcone_core::grading::TestResult;
 use rayon_core::ThreadPoolBuilder;
-use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
@@ -88,22 +88,33 @@ fn feedback_path(options: &Options) -> Option<PathBuf> {
 
 /// Keeps the programs and the unreadable archives, and warns about students who handed in neither.
 fn select_programs(files: Vec<HandedIn>, tests: &TestsFile) -> Vec<HandedIn> {
-    let is_program = |file: &HandedIn| match &file.content {
-        Content::Unreadable(_) => true,
-        // Like the tests file in a folder.
-        Content::Unpacked(bytes) if bytes == tests.source.as_bytes() => false,
-        _ => is_python(&file.name),
-    };
-    let (programs, others): (Vec<_>, Vec<_>) = files.into_iter().partition(is_program);
-    let top_level = |files: &[HandedIn]| -> BTreeSet<String> {
-        files.iter().filter_map(|file| file.name.split('/').next()).map(String::from).collect()
-    };
+    let (mut programs, mut others) = (Vec::new(), Vec::new());
+    for file in files {
+        let (folder, name) = split_path(&file.name);
+        if is_python(name) && is_tests_file(&file, tests) {
+            // A platform may have put the student's name before it.
+            others.push(if name.starts_with("test") { folder.into() } else { file.name });
+        } else if is_python(name) || matches!(file.content, Content::Unreadable(_)) {
+            programs.push(file);
+        } else {
+            others.push(file.name);
+        }
+    }
     if !programs.is_empty() {
-        for name in top_level(&others).difference(&top_level(&programs)) {
+        let names: Vec<&str> = programs.iter().map(|program| program.name.as_str()).collect();
+        for name in without_program(&names, &others.iter().map(String::as_str).collect::<Vec<_>>()) {
             warn(format!("{name}: skipped, because there is no Python program here"));
         }
     }
     programs
+}
+
+/// Whether a file is a copy of the tests, or another version of them: students add scenarios, and lecturers hide some.
+fn is_tests_file(file: &HandedIn, tests: &TestsFile) -> bool {
+    let Ok(source) = read(&file.content) else { return false };
+    let has_line = |start: &str| source.lines().any(|line| line.starts_with(start));
+    source.split_whitespace().eq(tests.source.split_whitespace())
+        || split_path(&file.name).1.contains("test") && has_line("def scenario_") && !has_line("class ")
 }
 
 /// Grades several programs at a time, and returns the grades in the order of `programs`.
