@@ -10,7 +10,7 @@ use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// Messages, timers and marks per handler.
+/// Messages, timers and deliveries per handler. Prints and changes of state have a separate limit of the same size.
 const EFFECTS_MAX: usize = 10_000;
 /// Their total size.
 const EFFECT_BYTES_MAX: usize = 16 << 20;
@@ -36,8 +36,12 @@ struct CallState {
     /// `self.state` as last reported, in JSON.
     reported_state: String,
     effects: Vec<(u32, Effect)>,
-    effect_count: usize,
-    effect_bytes: usize,
+    effect_usage: Usage,
+    annotation_usage: Usage,
+    /// The last change of state beyond the limit, which the band has to show.
+    final_state: Option<(u32, Effect)>,
+    /// Empty unless [`watch_disk`] was called.
+    disk_versions: Vec<u64>,
     /// The objects that `id` has numbered.
     numbered_objects: Vec<PyObjectRef>,
     /// Whether `is` or `id` was applied to a value whose identity a pickle does not keep, such as a string.
@@ -45,6 +49,42 @@ struct CallState {
     observations: Rc<Observations>,
     /// The processes' names, while a rule is evaluated.
     names: Vec<String>,
+}
+
+impl CallState {
+    /// Records a print or a change of state. Too many are no error, because they must not change a mark.
+    fn annotate(&mut self, line: u32, effect: Effect, bytes: usize) {
+        let was_within_limits = self.annotation_usage.is_within_limits();
+        if self.annotation_usage.add(1, bytes) {
+            return self.effects.push((line, effect));
+        }
+        if was_within_limits {
+            self.effects.push((line, Effect::Print { text: "(Further output of this event is left out.)".into() }));
+        }
+        if matches!(effect, Effect::State { .. }) {
+            self.final_state = Some((line, effect));
+        }
+    }
+}
+
+/// The number and size of a handler's effects.
+#[derive(Default)]
+struct Usage {
+    count: usize,
+    bytes: usize,
+}
+
+impl Usage {
+    /// Returns whether the total is within the limits.
+    fn add(&mut self, count: usize, bytes: usize) -> bool {
+        self.count = self.count.saturating_add(count);
+        self.bytes = self.bytes.saturating_add(bytes);
+        self.is_within_limits()
+    }
+
+    fn is_within_limits(&self) -> bool {
+        self.count <= EFFECTS_MAX && self.bytes <= EFFECT_BYTES_MAX
+    }
 }
 
 thread_local! {
@@ -73,7 +113,9 @@ pub(crate) fn begin_handler(handler: RunningHandler, state: String) {
 
 /// Ends a call and returns its effects.
 pub(crate) fn end_call() -> Vec<(u32, Effect)> {
-    CALL_STATE.take().effects
+    let CallState { mut effects, final_state, .. } = CALL_STATE.take();
+    effects.extend(final_state);
+    effects
 }
 
 /// The explicit settings as JSON, if there are any.
@@ -134,22 +176,46 @@ fn running_handler(function: &str, vm: &VirtualMachine) -> PyResult<Rc<RunningHa
     CALL_STATE.with_borrow(|current| current.handler.clone()).ok_or_else(no_handler_error)
 }
 
+/// Starts collecting the hash of the disk at each message, delivery and reply.
+pub(crate) fn watch_disk(initial_hash: u64) {
+    CALL_STATE.with_borrow_mut(|current| current.disk_versions = vec![initial_hash]);
+}
+
+pub(crate) fn take_disk_versions() -> Vec<u64> {
+    CALL_STATE.with_borrow_mut(|current| std::mem::take(&mut current.disk_versions))
+}
+
+fn note_disk_version(output_count: usize, vm: &VirtualMachine) {
+    let watched =
+        CALL_STATE.with_borrow(|current| current.handler.clone().filter(|_| !current.disk_versions.is_empty()));
+    if let Some(handler) = watched {
+        let hash = handler.program.disk_hash(&handler.process, vm);
+        CALL_STATE.with_borrow_mut(|current| current.disk_versions.extend(std::iter::repeat_n(hash, output_count)));
+    }
+}
+
 fn emit(effect: Effect, vm: &VirtualMachine) -> PyResult<()> {
+    let line = current_line(vm);
     let (count, bytes) = match &effect {
         Effect::Send { to, fields, .. } => (to.len(), fields.pickle.len()),
         Effect::Timer { fields, .. } | Effect::Cancel { fields, .. } => (1, fields.pickle.len()),
-        Effect::Deliver { value } | Effect::Reply { value, .. } | Effect::State { value } => (1, value.len()),
-        Effect::Print { text } => (1, text.len()),
+        Effect::Deliver { value } | Effect::Reply { value, .. } => (1, value.len()),
+        Effect::Print { text } | Effect::State { value: text } => {
+            let bytes = text.len();
+            CALL_STATE.with_borrow_mut(|current| current.annotate(line, effect, bytes));
+            return Ok(());
+        }
     };
-    let line = current_line(vm);
-    CALL_STATE
-        .with_borrow_mut(|current| {
-            current.effect_count = current.effect_count.saturating_add(count);
-            current.effect_bytes = current.effect_bytes.saturating_add(bytes);
-            (current.effect_count <= EFFECTS_MAX && current.effect_bytes <= EFFECT_BYTES_MAX)
-                .then(|| current.effects.push((line, effect)))
-        })
-        .ok_or_else(|| vm.new_runtime_error("one event is limited to 10,000 messages, timers and prints, and to 16 MB"))
+    if !CALL_STATE.with_borrow_mut(|current| current.effect_usage.add(count, bytes)) {
+        return Err(
+            vm.new_runtime_error("one event is limited to 10,000 messages, timers and deliveries, and to 16 MB")
+        );
+    }
+    if !matches!(effect, Effect::Timer { .. } | Effect::Cancel { .. }) {
+        note_disk_version(count, vm);
+    }
+    CALL_STATE.with_borrow_mut(|current| current.effects.push((line, effect)));
+    Ok(())
 }
 
 /// Takes the next argument, by position or else by name.

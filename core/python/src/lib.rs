@@ -76,6 +76,7 @@ fn handle_request(Request { program: program_id, call, .. }: Request, vm: &Virtu
         (_, None) => encode(&Response::<()>::NotLoaded),
         (Call::Step(step), Some(program)) => encode_answer(program.step(step, vm).map(Ok)),
         (Call::Trace(step), Some(program)) => encode_answer(program.trace(step, vm)),
+        (Call::DiskVersions(step), Some(program)) => encode_answer(program.disk_versions(step, vm)),
         (Call::Check { environment, rules, processes, observations }, Some(program)) => {
             api::begin_call(environment, 0);
             api::set_observations(observations, program.names());

@@ -92,6 +92,9 @@ pub enum Call {
     Variables(SavedProcess),
     /// Copies a process as data without code. Returns a [`SavedProcess`] that only a tests file can read.
     Export { environment: Environment, node: u16, process: SavedProcess },
+    /// Repeats a handler. Returns a `Vec<u64>` with a hash of the disk before it, at each message, delivery and reply,
+    /// and after it.
+    DiskVersions(Step),
 }
 
 impl Call {
@@ -99,7 +102,7 @@ impl Call {
     pub fn memories_mut(&mut self) -> Vec<&mut Memory> {
         match self {
             Call::Load { .. } => Vec::new(),
-            Call::Trace(step) | Call::Step(step) => vec![&mut step.memory],
+            Call::Trace(step) | Call::Step(step) | Call::DiskVersions(step) => vec![&mut step.memory],
             Call::Check { processes, .. } => processes.iter_mut().map(|process| &mut process.memory).collect(),
             Call::Inspect(process) | Call::Variables(process) | Call::Export { process, .. } => {
                 vec![&mut process.memory]

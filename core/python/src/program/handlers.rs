@@ -6,11 +6,12 @@ use crate::api::{self, RunningHandler};
 use crate::native::runtime_function;
 use crate::pickle::Root;
 use crate::{json, limits};
-use lightcone_python_rpc::{DiskUpdate, Effect, HandlerResult, Input, MemoryUpdate, Step};
+use lightcone_python_rpc::{DiskUpdate, Effect, Failure, HandlerResult, Input, MemoryUpdate, Step};
 use rustpython_vm::builtins::PyDictRef;
 use rustpython_vm::function::{FuncArgs, IntoFuncArgs};
 use rustpython_vm::{PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::rc::Rc;
+use xxhash_rust::xxh64::xxh64;
 
 /// Effects that are kept of a handler that fails, which may have made thousands in a loop.
 const FAILED_EFFECTS_MAX: usize = 100;
@@ -79,6 +80,35 @@ impl Program {
         Some(HandlerResult { line, effects, disk, memory })
     }
 
+    /// Repeats a handler on a copy of its process, to find out when it writes to the disk. `None` without the pickle.
+    pub(crate) fn disk_versions(self: &Rc<Self>, step: Step, vm: &VirtualMachine) -> Option<Result<Vec<u64>, Failure>> {
+        let Step { environment, node, random, input, memory, .. } = step;
+        let pickle = memory.pickle?;
+        api::begin_call(environment, random);
+        let repeat = || {
+            let objects = self.load_for_handler(node, &input, &pickle, vm)?;
+            let process = self.activate_process(node, &input, objects, vm)?;
+            let bound = self.bind_handler(&process, node, &input, vm)?;
+            api::watch_disk(self.disk_hash(&process, vm));
+            bound.handler.call(bound.args, vm)?;
+            let mut versions = api::take_disk_versions();
+            versions.push(self.disk_hash(&process, vm));
+            Ok(versions)
+        };
+        let versions = catch_failure(repeat(), 1, vm);
+        api::end_call();
+        Some(versions)
+    }
+
+    /// 0 if the process has no disk that can be saved.
+    pub(crate) fn disk_hash(&self, process: &PyObject, vm: &VirtualMachine) -> u64 {
+        self.pickle_disk(process, vm).map_or(0, |pickle| xxh64(&pickle, 0))
+    }
+
+    fn pickle_disk(&self, process: &PyObject, vm: &VirtualMachine) -> PyResult<Vec<u8>> {
+        process.get_attr("disk", vm).and_then(|disk| self.pickler.dump_as(Root::Disk, &disk, vm))
+    }
+
     /// Creates a process from its disk, or copies it from its memory.
     pub(super) fn load_for_handler(
         &self,
@@ -126,7 +156,7 @@ impl Program {
 
     /// The disk outlasts a handler that fails.
     fn save_disk(&self, process: &PyObject, vm: &VirtualMachine) -> DiskUpdate {
-        let pickle = process.get_attr("disk", vm).and_then(|disk| self.pickler.dump_as(Root::Disk, &disk, vm));
+        let pickle = self.pickle_disk(process, vm);
         pickle.map_or(DiskUpdate::Unchanged, |pickle| DiskUpdate::Separate(fresh_pickle(pickle)))
     }
 

@@ -78,7 +78,7 @@ fn mistakes_in_handlers_are_explained() {
 fn code_that_never_ends_is_stopped() {
     let cases = [
         ("while True: pass", ENDLESS),
-        ("while True: print(1)", "line 3: RuntimeError: one event is limited to 10,000"),
+        ("while True: deliver(1)", "line 3: RuntimeError: one event is limited to 10,000"),
         ("self.go()", "line 3: RecursionError: maximum recursion depth exceeded"),
         ("[0] * 10**12", "line 3: MemoryError"),
         (
