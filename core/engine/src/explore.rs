@@ -6,6 +6,7 @@
 mod adversary;
 mod condition;
 mod coverage;
+mod late_messages;
 mod limits;
 mod search;
 mod single_loss;
@@ -74,7 +75,7 @@ fn random_scenario_with_span(
         }
     }
     for _ in 0..rng.range(0, FAULT_PAIRS_MAX) {
-        push_random_fault_pair(&mut rng, processes.len() as u64, scenario.until_us, &mut actions);
+        push_random_fault_pair(&mut rng, processes.len() as u64, &scenario, &mut actions);
     }
     scenario.acts = actions;
     scenario
@@ -160,13 +161,15 @@ fn random_workload(
     Some(PlannedAction { when, act: Action::Workload(workload) })
 }
 
-fn push_random_fault_pair(rng: &mut Rng, n: u64, span_us: u64, actions: &mut Vec<PlannedAction>) {
+fn push_random_fault_pair(rng: &mut Rng, n: u64, scenario: &Scenario, actions: &mut Vec<PlannedAction>) {
+    let span_us = scenario.until_us;
     let node = rng.range(0, n - 1) as NodeId;
     let start_us = rng.range(0, span_us);
     let end = ActionTime::At(start_us + rng.range(1, span_us / 2));
-    // Half of the faults follow a specific record, so they often interrupt a step.
-    let start =
-        if rng.percent(50) { ActionTime::After(rng.range(n, n + 250) as u32) } else { ActionTime::At(start_us) };
+    // Half of the faults follow a specific record, so they often interrupt a step. The ids of a program's records
+    // depend on what it prints.
+    let is_anchored = rng.percent(50) && scenario.lab.spec().program.is_none();
+    let start = if is_anchored { ActionTime::After(rng.range(n, n + 250) as u32) } else { ActionTime::At(start_us) };
     let mut plan = |when, action| actions.push(PlannedAction { when, act: action });
     match rng.range(0, 9) {
         0..=3 => {
@@ -253,10 +256,12 @@ pub fn try_variant(base: &Scenario, number: u64) -> Option<FailingRun> {
 }
 
 /// Whether a generated run has left the protocol's assumptions before it violated any rule. Its violations then prove
-/// nothing. Faults do not count, since a search only uses those that it was allowed.
+/// nothing. Faults do not count, since a search only uses those that it was allowed, unless they
+/// interrupt a program's handler where no real fault could.
 pub fn is_outside_assumptions(run: &Run) -> bool {
     let broken = run.broken_assumptions().iter().find(|assumption| !assumption.is_fault);
     broken.is_some_and(|assumption| run.violations().first().is_none_or(|violation| assumption.record < violation.id))
+        || run.has_unfair_violation()
 }
 
 /// The first watched violation in a settled run.

@@ -1,5 +1,6 @@
 //! A recorded run with a cursor: seek by snapshot and deterministic replay, apply actions, and fork.
 
+mod crash_points;
 mod debugger;
 mod explain;
 mod frame;
@@ -80,6 +81,14 @@ impl Run {
             head,
             scenario,
         }
+    }
+
+    /// A run that checks no rules, which take most of a program's time.
+    pub(crate) fn without_checks(scenario: Scenario) -> Run {
+        let mut run = Run::new(scenario);
+        run.head.has_checks = false;
+        run.snapshots[0].has_checks = false;
+        run
     }
 
     /// The scenario that reproduces this run, including actions made so far.

@@ -451,6 +451,7 @@ impl Shrinker {
             && !self.tolerated.allows_scenario(&result.scenario);
         if !same_rule
             || untolerated
+            || result.run.has_unfair_violation() && !self.best_result.run.has_unfair_violation()
             || self.current_pass() == Pass::Retime && !retime::is_clearer(&result, &self.best_result)
         {
             self.rejected_count += 1;

@@ -34,6 +34,11 @@ use std::sync::Arc;
 /// Maximum number of records in a run, so that all ids fit easily into 32 bits.
 pub const RECORDS_MAX: u32 = 100_000_000;
 
+/// Whether a program's record of this kind is only drawn or printed.
+pub(crate) fn is_annotation(kind: RecordKind) -> bool {
+    matches!(kind, RecordKind::State | RecordKind::Local)
+}
+
 /// What a flight carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FlightKind {
@@ -257,7 +262,7 @@ pub(crate) struct World {
     pub(crate) processes: Vec<Process>,
     pub(crate) protocol_state: Box<dyn DynState>,
     /// Whether the lab has checks. Cached, like `has_bands`, because every record needs it.
-    has_checks: bool,
+    pub(crate) has_checks: bool,
     has_bands: bool,
     clocks: Vec<u32>,
     pub(crate) network: Network,

@@ -438,6 +438,26 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         (all, meter.open_interval(now_us))
     }
 
+    fn pending_records(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<RecordKind> {
+        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        let record_kind = |effect: &Effect<P>| match effect.what {
+            EffectKind::Send { .. } => Some(RecordKind::Send),
+            EffectKind::Reply(_) => Some(RecordKind::Reply),
+            EffectKind::Record(kind) => Some(kind),
+            EffectKind::Arm { .. } | EffectKind::Disarm(_) => None,
+        };
+        process.pending.iter().filter_map(record_kind).collect()
+    }
+
+    fn can_lose_effects(&self, protocol_state: &dyn DynState, node: NodeId) -> bool {
+        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        P::can_lose_effects(&self.ctx, &process.view(), &self.pending_records(protocol_state, node))
+    }
+
+    fn settles_despite_annotations(&self) -> bool {
+        P::settles_despite_annotations(&self.ctx)
+    }
+
     fn fields(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Field> {
         P::fields(&self.ctx, node, &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view())
     }

@@ -214,6 +214,19 @@ pub trait DynProtocol: DynClone {
     ) -> (Vec<(RecordId, Sample)>, Option<Sample>) {
         (Vec::new(), None)
     }
+    /// The kind of each message and record that the current step of a process has yet to write.
+    fn pending_records(&self, _protocol_state: &dyn DynState, _node: NodeId) -> Vec<RecordKind> {
+        Vec::new()
+    }
+    /// See [`Presentation::can_lose_effects`](super::Presentation::can_lose_effects).
+    fn can_lose_effects(&self, _protocol_state: &dyn DynState, _node: NodeId) -> bool {
+        true
+    }
+    /// See [`Presentation::settles_despite_annotations`](super::Presentation::settles_despite_annotations).
+    fn settles_despite_annotations(&self) -> bool {
+        false
+    }
+
     /// The values displayed for a process.
     fn fields(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Field>;
     /// See [`Debugger::variables`](crate::Debugger::variables).

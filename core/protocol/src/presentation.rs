@@ -109,6 +109,17 @@ pub trait Presentation: Protocol {
         None
     }
 
+    /// Whether a real crash could lose the rest of the current step, given as one kind for each message or record. That
+    /// is always so if the protocol attaches each write to its effect.
+    fn can_lose_effects(_ctx: &Context<Self>, _process: &ProcessView<'_, Self>, _pending: &[RecordKind]) -> bool {
+        true
+    }
+
+    /// Whether a run can settle although it keeps writing `state` and `local` records.
+    fn settles_despite_annotations(_ctx: &Context<Self>) -> bool {
+        false
+    }
+
     /// An event's samples for the lab's series.
     fn samples(_note: &Self::Note) -> Vec<Sample> {
         Vec::new()

@@ -3,9 +3,12 @@
 //! It works for any protocol: a `persist` record shows that a process has written and may not have sent yet, bands show
 //! the leader, and messages in transit can be delayed. Each run draws its own fault probabilities, so some runs get
 //! many faults of one kind. The result is an ordinary scenario.
+//!
+//! A program gets the same faults whatever it draws or prints, because its mark depends on them.
 
 use super::{Limits, SPAN_US, random_final_crash_count, random_scenario_with_span};
 use crate::Run;
+use crate::sim::is_annotation;
 use lightcone_base::random::Rng;
 use lightcone_protocol::SituationSetup;
 use lightcone_scenario::Scenario;
@@ -109,6 +112,8 @@ struct Adversary<'a> {
     next_band_change: usize,
     /// If crashed processes stay down, how many more may crash.
     final_crashes_left: Option<usize>,
+    /// A program's latest sends, if its handler continues with another one.
+    unfinished_send: Option<Record>,
 }
 
 /// What a run begins with.
@@ -165,6 +170,7 @@ pub(super) fn attack(scenario: Scenario, until_us: u64, mut rng: Rng, limits: &L
         leader_band,
         next_band_change: 0,
         final_crashes_left,
+        unfinished_send: None,
     };
     adversary.run_until(&mut run, until_us);
     run
@@ -201,6 +207,16 @@ fn with_random_action_prefix(saved: &Scenario, rng: &mut Rng) -> Scenario {
     scenario
 }
 
+/// Other faults wait until a program's handlers of this instant have ended and its rules have been checked.
+fn can_inject_now(run: &Run, fault: &Action) -> bool {
+    match fault {
+        _ if !run.is_program() => true,
+        Action::Crash(node) => run.is_at_crash_point(*node),
+        Action::Message { surgery, .. } => *surgery != MessageChange::Drop,
+        _ => false,
+    }
+}
+
 impl Adversary<'_> {
     fn run_until(&mut self, run: &mut Run, until_us: u64) {
         let mut next_record = 0;
@@ -223,11 +239,36 @@ impl Adversary<'_> {
             while next_record < run.trace().len() {
                 let record = *run.trace().record(next_record);
                 next_record += 1;
-                // A fault can only be injected after the newest record.
-                if next_record == run.trace().len() && self.fault_count < FAULTS_MAX && self.fault_budget > 0 {
+                if self.fault_count >= FAULTS_MAX || self.fault_budget == 0 {
+                    continue;
+                }
+                if run.is_program() {
+                    self.observe_program(run, record);
+                } else if next_record == run.trace().len() {
+                    // A fault can only be injected after the newest record.
                     self.maybe_inject_fault(run, record);
                 }
             }
+        }
+    }
+
+    /// Skips annotations, and joins the sends that they separate.
+    fn observe_program(&mut self, run: &mut Run, mut record: Record) {
+        if is_annotation(record.kind) || record.node == NO_NODE {
+            return;
+        }
+        if let Some(earlier) = self.unfinished_send.take().filter(|_| record.kind == RecordKind::Send) {
+            record = Record { count: earlier.count + record.count, ..earlier };
+        }
+        match (record.kind, run.next_output(record.node)) {
+            (RecordKind::Send, Some(RecordKind::Send)) => self.unfinished_send = Some(record),
+            // Programs have no `persist` records. Their disk is written with the input.
+            (RecordKind::Receive | RecordKind::Timeout | RecordKind::Request, Some(_))
+                if self.chance_per_mille(self.rates.crash_at_persist) =>
+            {
+                self.crash_and_restart(run, record.node);
+            }
+            _ => self.maybe_inject_fault(run, record),
         }
     }
 
@@ -311,7 +352,11 @@ impl Adversary<'_> {
     fn inject_fault(&mut self, run: &mut Run, action: Action) {
         self.count_fault();
         let now_us = run.now_us();
-        self.apply(run, action, now_us);
+        if can_inject_now(run, &action) {
+            self.apply(run, action, now_us);
+        } else {
+            self.schedule(now_us, action);
+        }
     }
 
     fn apply(&mut self, run: &mut Run, action: Action, at_us: u64) {

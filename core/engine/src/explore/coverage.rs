@@ -1,6 +1,7 @@
 //! Protocol-independent coverage of a run: kinds of transitions, and abstract states.
 
 use crate::Run;
+use crate::sim::is_annotation;
 use lightcone_base::ids::{NONE, RecordId};
 use lightcone_trace::{Action, NO_NODE, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,6 +37,7 @@ impl Coverage {
 ///
 /// A transition is two consecutive records of a process, each reduced to its kind, its type of message, timer or
 /// request, and the process's band. A state is the number of processes per band, with down and paused as bands.
+/// A program's bands and prints do not count, so that they cannot change what a search finds.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CoverageCollector {
     features: BTreeSet<u64>,
@@ -44,6 +46,8 @@ pub(super) struct CoverageCollector {
     last_record_hashes: Vec<u64>,
     next_band_change: usize,
     next_record: RecordId,
+    /// Whether a program's last record, apart from annotations, was a send.
+    is_sending: bool,
 }
 
 impl CoverageCollector {
@@ -62,7 +66,10 @@ impl CoverageCollector {
         let record = trace.record(id);
         let mut changed =
             matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume);
-        while self.next_band_change < trace.bands.len() && trace.bands.at(self.next_band_change).record <= id {
+        while !run.is_program()
+            && self.next_band_change < trace.bands.len()
+            && trace.bands.at(self.next_band_change).record <= id
+        {
             let change = trace.bands.at(self.next_band_change);
             self.bands[usize::from(change.node)] = change.band.map_or("", |b| b.word);
             (self.next_band_change, changed) = (self.next_band_change + 1, true);
@@ -70,10 +77,21 @@ impl CoverageCollector {
         if record.node == NO_NODE {
             return;
         }
+        if run.is_program() {
+            if is_annotation(record.kind) {
+                return;
+            }
+            // A print splits one send record into two.
+            let was_sending = std::mem::replace(&mut self.is_sending, record.kind == RecordKind::Send);
+            if was_sending && self.is_sending {
+                return;
+            }
+        }
         let node = usize::from(record.node);
         match record.kind {
             RecordKind::Crash => self.bands[node] = "down",
             RecordKind::Pause => self.bands[node] = "paused",
+            RecordKind::Restart | RecordKind::Resume if run.is_program() => self.bands[node] = "",
             _ => {}
         }
         let record_hash = record_feature_hash(run, id, self.bands[node]);

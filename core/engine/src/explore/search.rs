@@ -5,8 +5,8 @@
 
 use super::coverage::{Coverage, CoverageCollector};
 use super::{
-    FailingRun, Limits, adversary, check_settled_run, is_outside_assumptions, random_scenario, scenario_variant,
-    single_loss,
+    FailingRun, Limits, adversary, check_settled_run, is_outside_assumptions, late_messages, random_scenario,
+    scenario_variant, single_loss,
 };
 use crate::{Run, run};
 use adversary::StartingPoint;
@@ -24,6 +24,8 @@ const RETAINED_RECORDS: u32 = 200_000;
 const CORPUS_MAX: usize = 64;
 /// If a liveness switch is set, one run in this many loses just one message.
 const SINGLE_LOSS_PERIOD: u64 = 10;
+/// For a program, one run in this many looks for late messages.
+const LATE_MESSAGE_PERIOD: u64 = 8;
 /// Mixed into the seed, so that the choice of starting point is independent of the run's own draws.
 const SEED_SALT: u64 = 0x6368_6f69_6365;
 
@@ -152,7 +154,7 @@ impl Search {
             });
             return run;
         }
-        if let Some(run) = self.single_loss_run(number) {
+        if let Some(run) = self.single_loss_run(number).or_else(|| self.late_message_run(number)) {
             return run;
         }
         if !self.is_unguided && !self.builtin_scenarios.is_empty() && rng.percent(15) {
@@ -196,6 +198,27 @@ impl Search {
         let hint = liveness_hints[turn.checked_rem(hint_count)? as usize];
         let scenario = Scenario { acts: hint.requests.clone(), ..hint.base.clone() };
         single_loss::run_with_single_loss(scenario, turn / hint_count, &self.limits)
+    }
+
+    /// Plays one of a program's scenarios, or random requests, with late messages whose effect is suspicious.
+    fn late_message_run(&self, number: u64) -> Option<Run> {
+        self.base.lab.spec().program?;
+        if self.is_unguided || number % LATE_MESSAGE_PERIOD != LATE_MESSAGE_PERIOD - 1 {
+            return None;
+        }
+        let seed = self.base.seed.wrapping_add(number);
+        let mut rng = Rng::new(seed ^ SEED_SALT);
+        let builtin = self.builtin_scenarios.get(rng.range(0, self.builtin_scenarios.len() as u64) as usize);
+        let scenario = builtin.map_or_else(
+            || {
+                let mut scenario = random_scenario(self.base.lab, &self.base.setup, seed);
+                self.limits.remove_disallowed_faults(&mut scenario);
+                scenario
+            },
+            |builtin| Scenario { seed, ..builtin.clone() },
+        );
+        let late = late_messages::choose(&scenario, scenario.until_us, &self.limits, rng)?;
+        late.is_suspicious().then(|| run(late.scenario))
     }
 
     /// Merges a batch's results, given in any order. Returns the first failing run.

@@ -1,6 +1,6 @@
 //! Variations of a scenario: the same requests, with other timing and more faults.
 
-use super::{Fault, Limits, adversary};
+use super::{Fault, Limits, adversary, late_messages};
 use crate::Run;
 use lightcone_base::random::{Rng, mix_in};
 use lightcone_scenario::Scenario;
@@ -10,6 +10,10 @@ use std::collections::BTreeMap;
 
 /// Delays and postponements are multiples of the usual delay, or of this one on a faster network.
 const USUAL_DELAY_US_MIN: u64 = 5_000;
+/// One variation in this many looks for late messages, and uses them if their effect is suspicious.
+const LATE_MESSAGE_PERIOD: u64 = 2;
+/// One in this many uses them anyway, since rules may see more than deliveries and replies.
+const FORCED_LATE_MESSAGE_PERIOD: u64 = 4;
 
 /// Plays variation `number` to its end, without settling it. Its faults end where the scenario settles or ends.
 pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
@@ -22,6 +26,12 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
     }
     let settles_at = |planned: &PlannedAction| time_us(planned).filter(|_| planned.act == Action::Settle);
     let end_us = scenario.acts.iter().filter_map(settles_at).fold(scenario.until_us, u64::min);
+    if number.is_multiple_of(LATE_MESSAGE_PERIOD)
+        && let Some(late) = late_messages::choose(&scenario, end_us, limits, rng.clone())
+        && (late.is_suspicious() || number.is_multiple_of(FORCED_LATE_MESSAGE_PERIOD))
+    {
+        return crate::run(late.scenario);
+    }
     let mut added = Vec::new();
     // Settling keeps delays as they are, and a protocol with timeouts may never settle on a slow network.
     for (fault, repair) in network_faults(&scenario, usual_us, limits, &mut rng) {

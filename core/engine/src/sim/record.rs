@@ -1,6 +1,6 @@
 //! Stamps, stores and checks records. A replay compares them with the history instead of storing them.
 
-use super::{RunShared, ViolatedRule, World};
+use super::{RunShared, ViolatedRule, World, is_annotation};
 use lightcone_protocol::RuleViolation;
 use lightcone_protocol::erased::DetectedViolation;
 use lightcone_trace::{BandChange, Detail, NO_NODE, NONE, NoteId, Record, RecordId, RecordKind, Violation};
@@ -66,7 +66,11 @@ impl World {
     #[inline(always)]
     pub(super) fn write_record(&mut self, shared: &mut RunShared<'_>, mut record: Record) -> RecordId {
         if record.node != NO_NODE && record.kind != RecordKind::Link {
-            self.settling.observe_record(record.kind, self.now_us);
+            if self.settling.is_in_progress()
+                && !(is_annotation(record.kind) && shared.store.machine.settles_despite_annotations())
+            {
+                self.settling.observe_record(record.kind, self.now_us);
+            }
             let index = usize::from(record.node);
             let own_tick = &mut self.clocks[index * (self.processes.len() + 1)];
             let process = &mut self.processes[index];

@@ -7,6 +7,7 @@
 mod assumptions;
 mod checks;
 mod clocks;
+mod crash_points;
 mod debugger;
 mod description;
 mod editions;

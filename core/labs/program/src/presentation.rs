@@ -4,7 +4,7 @@ use crate::checks::ProgramRuleCheck;
 use crate::labels::{describe_output, format_call, format_call_with_names, format_value};
 use crate::note::{Note, NoteContent};
 use crate::protocol::{Message, Python};
-use crate::{debugger, panels, reasons};
+use crate::{crash_points, debugger, panels, reasons};
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{BandFn, Context, Debugger, DiagramHints, Extensions, Presentation, ProcessView, TracePrefix};
@@ -82,6 +82,16 @@ impl Presentation for Python {
         note: &Note,
     ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
+    }
+
+    fn can_lose_effects(ctx: &Context<Self>, process: &ProcessView<'_, Self>, pending: &[RecordKind]) -> bool {
+        crash_points::can_lose_effects(ctx, process, pending)
+    }
+
+    /// Only where marks depend on it, so that other saved runs and older feedback keep their traces.
+    fn settles_despite_annotations(ctx: &Context<Self>) -> bool {
+        let lab = &ctx.setup.lab;
+        lab.recorded_verdict.map_or(lab.tests.is_some(), |verdict| verdict.settles_despite_annotations)
     }
 
     fn fields(ctx: &Context<Self>, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {

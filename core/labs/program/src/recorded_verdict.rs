@@ -21,6 +21,9 @@ pub(crate) struct RecordedVerdict {
     pub(crate) explain: String,
     pub(crate) events: Vec<RecordId>,
     pub(crate) fingerprint: u64,
+    /// False in feedback from versions in which a print or a change of state kept a run from settling.
+    #[serde(default)]
+    pub(crate) settles_despite_annotations: bool,
 }
 
 /// The fingerprint of a run without records.
@@ -64,6 +67,7 @@ pub fn public_tests(scenario: &Scenario, violation: Option<FoundViolation<'_>>) 
         explain: explain.into(),
         events: events.into(),
         fingerprint: (0..record).map(|id| trace.record(id)).fold(initial, extend_fingerprint),
+        settles_despite_annotations: true,
     };
     // A JSON string is also a Python string.
     Some(format!("{source}RECORDED_VERDICT = {}\n", quote(&serde_json::to_string(&verdict).ok()?)))
