@@ -134,7 +134,7 @@ def scenario_slow_requests():
 
 def scenario_slow_release():
     """A process releases the lock and asks again, and the new request overtakes the release."""
-    points(2)
+    points(1)
     search(10)
     for ms, holder, other in [(0, "P2", "P3"), (1500, "P4", "P1")]:
         at(ms + 10, holder, "acquire")
@@ -161,6 +161,16 @@ def scenario_old_messages():
         at(ms + asks_at, receiver, "acquire")
         at(ms + asks_at + 150, sender, "acquire")
         take_turns(ms + 1600, [sender, receiver, third])
+
+
+def scenario_many_turns():
+    """Two processes compete five times, so a message that is left over from one turn can arrive in another."""
+    points(1)
+    search(20)
+    for turn, (first, second) in enumerate([("P2", "P3")] * 3 + [("P3", "P2")] * 2):
+        at(10 + 500 * turn, first, "acquire")
+        at(90 + 500 * turn, second, "acquire")
+        take_turns(250 + 500 * turn, ["P2", "P3"])
 
 
 def scenario_no_starvation():

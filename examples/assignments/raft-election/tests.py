@@ -173,7 +173,7 @@ def scenario_rival_candidates():
 
 def scenario_old_messages():
     """P1 gets duplicate votes and votes from earlier terms. Then a deposed leader sends heartbeats."""
-    points(2)
+    points(1)
     search(20)
     # One vote arrives twice in term 1, and another one in term 2.
     partition(0, ["P1", "P2"])
@@ -194,6 +194,20 @@ def scenario_old_messages():
     cut_links_to(550, "P2", until=1580)
     at(660, "P3", "campaign")
     until(1600)
+
+
+def scenario_left_behind():
+    """P5 stays a candidate in term 1, while P3 learns of term 2 without voting in it."""
+    points(1)
+    search(20)
+    for name in ["P1", "P2"]:
+        link(0, name, "P5", blocked=True)
+    partition(0, ["P1", "P2", "P3"])
+    at(10, ["P1", "P5"], "campaign")
+    partition(150, ["P1", "P2", "P4"])
+    at(160, "P2", "campaign")
+    partition(300, ["P2", "P3", "P5"])
+    until(1400)
 
 
 def scenario_restarts():
