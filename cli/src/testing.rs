@@ -5,7 +5,6 @@ pub(crate) mod worker;
 use crate::input::read_text;
 use crate::terminal::{Failure, file_error};
 use lightcone_core::base::decode::decode;
-use lightcone_core::base::format::pluralize;
 use lightcone_core::grading::{FailingRun, TestReport, TestResult, TestStatus, list_tests};
 use lightcone_core::labs::PROGRAMMABLE;
 use lightcone_guides::link_packing::{READ_CHARS_MAX, run_link};
@@ -56,9 +55,18 @@ pub(crate) fn format_score(points: f64, max_points: f64) -> String {
 
 /// Such as "1 of 2 tests passed, 3 of 4 points".
 pub(crate) fn format_total(report: &TestReport) -> String {
-    let passed = report.tests.iter().filter(|test| test.passed()).count();
-    let tests = pluralize(report.tests.len() as u64, "test", "tests");
-    format!("{passed} of {tests} passed, {}", format_score(report.points(), report.max_points()))
+    let is_unchecked = report.points() > 0.0 && report.tests.iter().all(|test| test.is_unchecked() || !test.passed());
+    let reason = if is_unchecked { " for raising no exception" } else { "" };
+    format!("{}, {}{reason}", report.summary(), format_score(report.points(), report.max_points()))
+}
+
+/// The result in words, and as a symbol.
+pub(crate) fn verdict(test: &TestResult) -> (&'static str, char) {
+    match test.passed() {
+        true if test.is_unchecked() => ("not checked", '?'),
+        true => ("passed", '✓'),
+        false => ("failed", '✗'),
+    }
 }
 
 pub(crate) fn failing_run(test: &TestResult) -> Option<&FailingRun> {

@@ -14,10 +14,11 @@ use lightcone_base::format::identifier_to_words;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{self, BATCH_SIZE, Limits, RunResult, Search};
 use lightcone_engine::shrink::Shrinker;
-use lightcone_program::{PYTHON, TestCase, TestOptions, error_in_tests, outline_tests, test_cases};
+use lightcone_program::{NO_ERRORS, PYTHON, TestCase, TestOptions, error_in_tests, outline_tests, test_cases};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 use lightcone_spec::ProgramError;
+use report::NOT_CHECKED_NOTE;
 use std::collections::VecDeque;
 
 /// The name of the test that searches, which a program without a tests file has.
@@ -71,6 +72,13 @@ fn load_failure(error: &ProgramError) -> String {
     format!("The program does not load: {error}{full_stop}")
 }
 
+/// Every program has the rule [`NO_ERRORS`], which says nothing about its protocol.
+fn has_checked_rule(run: &Run) -> bool {
+    let unchecked = run.unchecked_rules();
+    let mut rules = run.scenario().lab.spec().rules.iter();
+    rules.any(|rule| rule.name != NO_ERRORS && unchecked.iter().all(|unchecked| unchecked.rule != rule.name))
+}
+
 fn pending_result(case: &TestCase) -> TestResult {
     let TestOptions { points, search_runs, violated_rules } = &case.options;
     TestResult {
@@ -119,7 +127,11 @@ impl TestRunner {
 
     fn add_search(&mut self, lab: &'static dyn Lab) {
         let search = Box::new(Search::new(Scenario::empty(lab)));
-        let notes = explore::describe_search_scope(lab.spec());
+        let mut notes = explore::describe_search_scope(lab.spec());
+        if lab.spec().rules.iter().all(|rule| rule.name == NO_ERRORS) {
+            let advice = "Add a rule named always_… or finally_…, or use a tests file.";
+            notes.splice(..0, [NOT_CHECKED_NOTE.into(), advice.into()]);
+        }
         self.tasks.push_back(Task::Search { search, batch: Vec::new(), notes });
         self.report.tests.push(TestResult {
             name: SEARCH_TEST.into(),
@@ -206,8 +218,12 @@ impl CurrentTest<'_> {
             let note = |unchecked: lightcone_protocol::UncheckedRule| {
                 format!("The rule “{}” was not checked: {}.", identifier_to_words(unchecked.rule), unchecked.reason)
             };
+            notes.push(NOT_CHECKED_NOTE.into());
             notes.extend(run.unchecked_rules().into_iter().map(note));
             notes.extend(run.broken_assumptions().first().map(|assumption| assumption.explain.clone()));
+        }
+        if !is_ignored && has_checked_rule(&run) {
+            notes.retain(|note| note != NOT_CHECKED_NOTE);
         }
         match self.result.runs < self.result.max_runs {
             true => Task::Scenario { scenario, options, notes },

@@ -1,6 +1,11 @@
 //! The results of a program's tests.
 
+use lightcone_base::format::pluralize;
 use serde::{Deserialize, Serialize};
+
+/// The first note of a test that has checked no rule. [`TestStatus`] is released, so it cannot get a variant for that.
+pub(crate) const NOT_CHECKED_NOTE: &str =
+    "No rule was checked, so this only shows that no handler raised an exception.";
 
 /// The results so far, in the order of the tests.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -48,8 +53,14 @@ pub struct FailingRun {
 }
 
 impl TestResult {
+    /// Whether it earns its points. Show a tick only if it is not also [unchecked](TestResult::is_unchecked).
     pub fn passed(&self) -> bool {
         matches!(self.status, TestStatus::Passed { .. })
+    }
+
+    /// Whether it has ended without an exception, but also without checking any rule.
+    pub fn is_unchecked(&self) -> bool {
+        matches!(&self.status, TestStatus::Passed { notes } if notes.iter().any(|note| note == NOT_CHECKED_NOTE))
     }
 
     pub fn points(&self) -> f64 {
@@ -69,6 +80,18 @@ impl TestReport {
 
     pub fn max_points(&self) -> f64 {
         total(self.tests.iter().map(|test| test.max_points))
+    }
+
+    /// Such as "1 of 3 tests passed, 1 not checked".
+    pub fn summary(&self) -> String {
+        let unchecked = self.tests.iter().filter(|test| test.is_unchecked()).count();
+        let passed = self.tests.iter().filter(|test| test.passed()).count() - unchecked;
+        let tests = pluralize(self.tests.len() as u64, "test", "tests");
+        match unchecked {
+            0 => format!("{passed} of {tests} passed"),
+            _ if unchecked == self.tests.len() => format!("{tests} not checked"),
+            _ => format!("{passed} of {tests} passed, {unchecked} not checked"),
+        }
     }
 
     pub fn all_passed(&self) -> bool {

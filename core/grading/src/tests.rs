@@ -1,6 +1,8 @@
 //! Runs tests with the real interpreter.
 
 mod assignments;
+mod fairness;
+mod late_messages;
 
 use super::*;
 use lightcone_program::{Interpreter, install};
@@ -257,4 +259,13 @@ fn the_search_does_not_call_a_helper_that_lacks_an_underscore() {
     let search = runner_with_short_search(&program).finish().tests.pop().expect("the search is last");
     let note = "The search requests only the operations that the scenarios use: enter. It leaves out force.";
     assert_eq!(search.status, TestStatus::Passed { notes: vec![note.into()] });
+}
+
+#[test]
+fn a_test_that_checks_no_rule_says_so() {
+    let scenarios = "def scenario_up():\n    at(1, 'P1', 'enter')\ndef scenario_down():\n    crash(1, 'P2')\n";
+    let without_rules = report(LOCK, scenarios);
+    assert_eq!((without_rules.summary().as_str(), without_rules.points()), ("2 tests not checked", 2.0));
+    let skipped = "FAULTS = ['crash-stop']\ndef finally_idle(processes):\n    return processes['P2'].state != 'held'\n";
+    assert_eq!(report(LOCK, &format!("{skipped}{scenarios}")).summary(), "1 of 2 tests passed, 1 not checked");
 }

@@ -1,6 +1,6 @@
 //! The results of `test` for other programs. `site` is the address of the page, for links that replay failures.
 
-use crate::testing::{failing_run, format_points, format_total, paragraphs, replay_link};
+use crate::testing::{failing_run, format_points, format_total, paragraphs, replay_link, verdict};
 use lightcone_core::base::json::{JsonObject, quote};
 use lightcone_core::diagram::svg::escape;
 use lightcone_core::grading::{TestReport, TestResult, TestStatus};
@@ -19,7 +19,8 @@ fn details(test: &TestResult, site: Option<&str>) -> String {
 pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
     let test_json = |test: &TestResult| {
         let mut object = JsonObject::new();
-        object.text("name", &test.name).bool("passed", test.passed());
+        object.text("name", &test.name).bool("passed", test.passed() && !test.is_unchecked());
+        object.text("status", verdict(test).0);
         object.raw("points", &format_points(test.points())).raw("max_points", &format_points(test.max_points));
         match &test.status {
             TestStatus::Passed { notes } if !notes.is_empty() => {
@@ -46,7 +47,12 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
 pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
     let test_json = |test: &TestResult| {
         let mut object = JsonObject::new();
-        object.text("name", &test.name).text("status", if test.passed() { "passed" } else { "failed" });
+        if test.is_unchecked() {
+            // Neither of the two values of `status` would be true.
+            object.text("name", &format!("{} (not checked)", test.name));
+        } else {
+            object.text("name", &test.name).text("status", verdict(test).0);
+        }
         object.raw("score", &format_points(test.points())).raw("max_score", &format_points(test.max_points));
         object.text("output", &details(test, site)).end()
     };
@@ -61,9 +67,13 @@ pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
 /// JUnit XML, with one suite that is named after the program.
 pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> String {
     let (suite, failures) = (escape(program), report.tests.iter().filter(|test| !test.passed()).count());
+    let skipped = match report.tests.iter().filter(|test| test.is_unchecked()).count() {
+        0 => String::new(),
+        count => format!(" skipped=\"{count}\""),
+    };
     let counts = format!("tests=\"{}\" failures=\"{failures}\" errors=\"0\"", report.tests.len());
     let mut xml = format!(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {counts}>\n  <testsuite name=\"{suite}\" {counts}>\n"
+        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {counts}>\n  <testsuite name=\"{suite}\" {counts}{skipped}>\n"
     );
     for test in &report.tests {
         let text = escape(&details(test, site));
@@ -72,6 +82,7 @@ pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> S
                 let rule = escape(run.as_ref().map_or("not-run", |run| &run.rule));
                 format!("<failure type=\"{rule}\" message=\"{}\">{text}</failure>", escape(explain))
             }
+            _ if test.is_unchecked() => format!("<skipped message=\"not checked\">{text}</skipped>"),
             _ if text.is_empty() => String::new(),
             _ => format!("<system-out>{text}</system-out>"),
         };

@@ -13,12 +13,12 @@ struct Mistake {
     with: String,
 }
 
-fn read(assignment: &str, file: &str) -> String {
+pub(super) fn read(assignment: &str, file: &str) -> String {
     let path = format!("{}/../../examples/assignments/{assignment}/{file}", env!("CARGO_MANIFEST_DIR"));
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-fn load(program: &str, tests: &str) -> &'static dyn Lab {
+pub(super) fn load(program: &str, tests: &str) -> &'static dyn Lab {
     install_interpreter();
     (PYTHON.load_with_tests)(program, None, Some(tests)).unwrap_or_else(|error| panic!("{error}"))
 }
@@ -85,6 +85,16 @@ fn the_tests_find_every_mistake() {
         for (name, wrong) in wrong_programs(assignment) {
             assert!(failed_tests(&wrong, &tests).next().is_some(), "{assignment}: {name}");
             assert_eq!((PYTHON.load)(&wrong, None).err(), None, "{assignment}: {name}");
+        }
+    }
+}
+
+#[test]
+fn each_assignment_file_has_the_current_starter_tests_and_solution() {
+    for assignment in ASSIGNMENTS {
+        for (tag, file) in [("program", "starter.py"), ("tests", "tests.py"), ("solution", "solution.py")] {
+            let block = format!("```{tag}\n{}```", read(assignment, file));
+            assert!(read(assignment, "assignment.md").contains(&block), "copy {assignment}/{file} into assignment.md");
         }
     }
 }
