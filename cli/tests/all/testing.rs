@@ -83,10 +83,25 @@ fn assert_contains(text: &str, parts: &[&str]) {
 }
 
 #[test]
+fn no_format_calls_a_test_without_rules_passed() {
+    let tests = b"def scenario_one():\n    at(1, 'P1', 'broadcast', 'a')\n";
+    let folder = Folder::new("no-rules", &[("class/a.py", RIGHT.as_bytes()), ("tests.py", tests)]);
+    let output = folder.run("test class/a.py --tests tests.py --json --junit j.xml --gradescope g.json", 0);
+    let test = &stdout_json(&output)["tests"][0];
+    assert_eq!((&test["passed"], &test["status"]), (&json!(false), &json!("not checked")));
+    assert_contains(&stderr(&folder.run("grade class --tests tests.py --feedback f", 0)), &["one was not checked"]);
+    for text in ["j.xml", "g.json", "f/a.html"].map(|name| folder.read(name)) {
+        assert!(text.contains("not checked") && !text.contains("\"passed") && !text.contains('✓'), "{text}");
+    }
+}
+
+#[test]
 fn a_program_is_tested_with_its_own_scenarios_and_a_search() {
     let program = format!("{RIGHT}\ndef scenario_hello():\n    at(1, 'P1', 'broadcast', text='a')\n");
     let folder = Folder::new("own", &[("a.py", program.as_bytes()), ("b.py", b"def (")]);
-    assert_contains(&stdout(&folder.run("test a.py", 0)), &["✓ hello", "✓ search", "2 of 2 tests passed"]);
+    let output = stdout(&folder.run("test a.py", 0));
+    assert_contains(&output, &["? hello (not checked)", "? search (not checked)", "2 tests not checked"]);
+    assert!(!output.contains("passed"), "{output}");
     assert_contains(&stderr(&folder.run("test b.py", 2)), &["b.py: line 1: "]);
     assert_contains(&stderr(&folder.run("test a.py --tests b.py", 2)), &["b.py: line 1: "]);
     fs::write(folder.0.join("c.py"), "def scenario_a():\n    at(1, 'P9', 'broadcast', 'a')\n").expect("it is writable");

@@ -6,7 +6,7 @@ use super::files::has_extension;
 use crate::output::write_file;
 use crate::terminal::{Failure, file_error};
 use crate::testing::worker::Outcome;
-use crate::testing::{failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem};
+use crate::testing::{failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem, verdict};
 use lightcone_core::diagram::svg::escape;
 use lightcone_core::grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
@@ -73,10 +73,11 @@ impl FeedbackFolder {
     }
 
     fn section(&self, test: &TestResult, figure: Option<String>) -> String {
-        let (verdict, mark) = if test.passed() { ("passed", '✓') } else { ("failed", '✗') };
+        let (verdict, mark) = verdict(test);
+        let class = verdict.replace(' ', "-");
         let (name, score) = (escape(&test.name), format_score(test.points(), test.max_points));
         let mut html =
-            format!("<section class=\"{verdict}\">\n<h2>{mark} {name} <small>{verdict}, {score}</small></h2>\n");
+            format!("<section class=\"{class}\">\n<h2>{mark} {name} <small>{verdict}, {score}</small></h2>\n");
         if !test.description.is_empty() {
             html += &format!("<p class=\"description\">{}</p>\n", escape(&test.description));
         }

@@ -56,7 +56,7 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
     let columns = ["File", "Total"].into_iter().chain(tests.listing.tests.iter().map(|test| test.name.as_str()));
     let mut table = vec![columns.map(String::from).collect()];
     for Grade { row, problem } in grades {
-        // Such a 0 is not a verdict, so it must not go unnoticed.
+        // Such a mark is not a verdict, so it must not go unnoticed.
         problem.inspect(|problem| warn(format!("{}: not fully tested: {problem}", row[0])));
         table.push(row);
     }
@@ -135,7 +135,9 @@ fn grade_all(
         feedback.map(|feedback| feedback.write(index, name, &outcome)).transpose()?;
         let points = [outcome.report.points()].into_iter().chain(outcome.report.tests.iter().map(TestResult::points));
         let row = [name.clone()].into_iter().chain(points.map(format_points)).collect();
-        Ok(Grade { row, problem: outcome.problem })
+        let unchecked = outcome.report.tests.iter().find(|test| test.is_unchecked());
+        let unchecked = unchecked.map(|test| format!("the test {} was not checked against any rule", test.name));
+        Ok(Grade { row, problem: outcome.problem.or(unchecked) })
     };
     let show = |done| show_progress_bar(done, programs.len(), &format!("{done} of {} graded", programs.len()));
     let (next, done, has_failed) = (AtomicUsize::new(0), AtomicUsize::new(0), AtomicBool::new(false));
