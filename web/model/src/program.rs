@@ -8,6 +8,8 @@ pub use drafts::ProgramDrafts;
 pub enum ProgramCommand {
     /// Opens a program's first scenario, or shows the program's error in the editor.
     Open(String),
+    /// Opens the texts of Python files. A tests file is attached to the program.
+    OpenFiles(Vec<String>),
     /// Opens the program that was edited last, or else the first example.
     OpenLatest,
     /// The editor's text has changed.

@@ -32,13 +32,11 @@ pub fn message_for_paste(text: String) -> Option<Message> {
 /// # Errors
 /// If it is none of these, says what it seems to be.
 fn open_command_for_text(name: String, text: String) -> Result<Command, String> {
-    let has_extension =
-        |wanted| name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted));
     // A Markdown file may also be a scenario in a fenced block.
     let is_guide =
-        looks_like_guide(&text) || (has_extension("md") && (text.starts_with("---") || !text.contains(FORMAT)));
-    if has_extension(PYTHON.extension) {
-        return Ok(Command::Program(ProgramCommand::Open(text)));
+        looks_like_guide(&text) || (has_extension(&name, "md") && (text.starts_with("---") || !text.contains(FORMAT)));
+    if has_extension(&name, PYTHON.extension) {
+        return Ok(Command::Program(ProgramCommand::OpenFiles(vec![text])));
     }
     if is_guide || Submission::is_answer_file(&text) {
         return Ok(Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false }));
@@ -52,14 +50,21 @@ fn open_command_for_text(name: String, text: String) -> Result<Command, String> 
     })
 }
 
+fn has_extension(name: &str, wanted: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
+}
+
 fn refusal(sentence: String) -> Message {
     Message::Notice { text: format!("The file cannot be opened. {sentence}"), is_error: true }
 }
 
-/// Opens one file as whatever it contains, or several as one log.
+/// Opens one file as whatever it contains, or several as a program with its tests or as one log.
 fn open_text_files(platform: &Rc<dyn Platform>, files: Vec<FileId>) {
     read_and_open(platform, files, |texts, _| match <[_; 1]>::try_from(texts) {
         Ok([(name, text)]) => open_command_for_text(name, text),
+        Err(texts) if texts.iter().all(|(name, _)| has_extension(name, PYTHON.extension)) => {
+            Ok(Command::Program(ProgramCommand::OpenFiles(texts.into_iter().map(|(_, text)| text).collect())))
+        }
         Err(texts) => Ok(Command::Log(log_viewer::LogCommand::Open(texts))),
     });
 }

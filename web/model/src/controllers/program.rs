@@ -1,6 +1,7 @@
 //! Opens and edits programs.
 
 mod testing;
+mod tests_file;
 
 pub use testing::TestRun;
 pub(crate) use testing::on_tests_message;
@@ -62,6 +63,7 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
         ProgramCommand::Gallery { open } => page.program.gallery = open.then(|| Rc::new(load_drafts(page).0)),
         _ if !page.platform.is_python_loaded() => load_python_then_retry(page, command),
         ProgramCommand::Open(text) => open_program(page, text),
+        ProgramCommand::OpenFiles(texts) => tests_file::open_files(page, texts),
         ProgramCommand::OpenLatest => {
             let latest = load_drafts(page).0.into_iter().next();
             open_program(page, latest.unwrap_or_else(|| examples::ALL[0].source.into()));

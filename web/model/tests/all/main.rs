@@ -25,6 +25,7 @@ mod persistence;
 mod playback;
 mod playing_out;
 mod presenting;
+mod program_tests;
 mod programs;
 mod questions;
 mod released;

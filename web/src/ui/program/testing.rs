@@ -53,7 +53,8 @@ fn render_test(test: &TestResult, is_running: bool, is_opened: bool, on_open: Ca
         },
         TestStatus::Passed { notes } => html! {
             <li title={test.description.clone()}>
-                { sign("test-passed", "✓", "Passed") }{ name }
+                if test.is_unchecked() { { sign("", "?", "Not checked") } } else { { sign("test-passed", "✓", "Passed") } }
+                { name }
                 if test.runs > 1 { <small>{ pluralize(test.runs, "run", "runs") }</small> }
                 for note in notes { <p>{ note }</p> }
             </li>

@@ -6,9 +6,9 @@ use crate::jobs::{Job, TestJob, WorkerMessage};
 use crate::log_viewer::to_sentence;
 use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
 use crate::session::Session;
-use lightcone_core::base::format::pluralize;
 use lightcone_core::grading::{TestReport, TestStatus};
 use lightcone_core::labs::{self, program::test_cases};
+use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::Program;
 use std::rc::Rc;
@@ -19,6 +19,7 @@ pub struct TestRun {
     pub program: Program,
     pub report: TestReport,
     pub is_running: bool,
+    has_hidden_tests: bool,
     /// Why the tests ended early.
     error: Option<String>,
     /// The test whose failing run was opened last.
@@ -28,8 +29,7 @@ pub struct TestRun {
 impl TestRun {
     pub fn summary(&self) -> String {
         let report = &self.report;
-        let (passed, total) = (report.tests.iter().filter(|test| test.passed()).count(), report.tests.len() as u64);
-        let has_points = report.tests.iter().any(|test| test.max_points != 1.0);
+        let has_points = report.tests.iter().any(|test| test.max_points != 1.0 && !test.is_unchecked());
         let points = if has_points {
             format!(" ({} of {} points)", report.points(), report.max_points())
         } else {
@@ -38,21 +38,32 @@ impl TestRun {
         match &self.error {
             Some(error) => format!("The tests did not finish. {error}"),
             None if self.is_running => "Testing…".into(),
-            None => format!("{passed} of {} passed{points}.", pluralize(total, "test", "tests")),
+            None if self.has_hidden_tests => {
+                "The assignment’s rules were not checked, because this run does not include them. \
+                Open the tests file to check them. The results below are only for the program’s own scenarios."
+                    .into()
+            }
+            None => format!("{}{points}.", report.summary()),
         }
     }
+}
+
+/// The link to a graded run has a tests file without tests.
+pub(super) fn has_hidden_tests(lab: &dyn Lab) -> bool {
+    lab.spec().program.is_some_and(|program| program.tests.is_some()) && test_cases(lab).is_empty()
 }
 
 pub(super) fn start(page: &mut Page) {
     let lab = page.store.read().lab();
     let Some(program) = lab.spec().program else { return };
-    // The link to a graded run has a tests file without tests.
-    let tests = program.tests.filter(|_| !test_cases(lab).is_empty());
+    let has_hidden_tests = has_hidden_tests(lab);
+    let tests = program.tests.filter(|_| !has_hidden_tests);
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
     page.store.change(Session::pause);
     page.notices.dismiss();
     let report = TestReport::default();
-    page.program.tests = Some(Rc::new(TestRun { program, report, is_running: true, error: None, opened: None }));
+    page.program.tests =
+        Some(Rc::new(TestRun { program, report, is_running: true, has_hidden_tests, error: None, opened: None }));
     let job = Job::Test(TestJob { program: program.source.into(), processes, tests });
     page.program.tests_worker = WorkerRole::Tests.spawn(page, &job);
     if page.program.tests_worker.is_none() {
