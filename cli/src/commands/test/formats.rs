@@ -20,7 +20,9 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
     let test_json = |test: &TestResult| {
         let mut object = JsonObject::new();
         object.text("name", &test.name).bool("passed", test.passed() && !test.is_unchecked());
-        object.text("status", verdict(test).0);
+        if test.is_unchecked() {
+            object.text("status", verdict(test).0);
+        }
         object.raw("points", &format_points(test.points())).raw("max_points", &format_points(test.max_points));
         match &test.status {
             TestStatus::Passed { notes } if !notes.is_empty() => {
