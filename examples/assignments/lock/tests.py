@@ -167,7 +167,8 @@ def scenario_many_turns():
     """Two processes compete five times, so a message that is left over from one turn can arrive in another."""
     points(1)
     search(20)
-    for turn, (first, second) in enumerate([("P2", "P3")] * 3 + [("P3", "P2")] * 2):
+    for turn in range(5):
+        first, second = ("P3", "P2") if turn % 2 else ("P2", "P3")
         at(10 + 500 * turn, first, "acquire")
         at(90 + 500 * turn, second, "acquire")
         take_turns(250 + 500 * turn, ["P2", "P3"])

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const TRIALS_MAX: usize = 16;
 /// The protocol steps of all trials together. Long runs get fewer trials, so that tests stay within their time limit.
-const TRIAL_STEPS_MAX: usize = 1_000;
+const TRIAL_STEPS_MAX: usize = 1_500;
 /// A run with more messages is given up, because no violation would stop a program that floods the network.
 const MESSAGES_MAX: u32 = 2_000;
 /// Records between two looks at that limit.
@@ -84,10 +84,14 @@ fn pick<T>(items: impl IntoIterator<Item = T>, rng: &mut Rng) -> Option<T> {
     Some(items.swap_remove(rng.range(0, last as u64) as usize))
 }
 
+/// From the least to the most likely that the protocol moves on without the message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Fate {
     /// Its receiver reacts to it, or to a message that follows closely, so a delay may only make it wait.
     Awaited,
+    /// Its receiver reacts to a much later message, and may have needed this one for that.
+    PossiblyAwaited,
+    /// Its receiver does nothing before its next request or timeout.
     Unneeded,
     NotReceived,
 }
@@ -102,8 +106,9 @@ struct SentMessage {
 /// Some similar messages, in the order of sending. A rare kind is as likely as heartbeats.
 fn choose_group(messages: &[SentMessage], is_copy: bool, rng: &mut Rng) -> Option<Vec<SentMessage>> {
     let mut classes: BTreeSet<_> = messages.iter().map(|sent| (sent.fate, sent.kind)).collect();
-    if !is_copy && rng.percent(60) && classes.iter().any(|(fate, _)| *fate != Fate::Awaited) {
-        classes.retain(|(fate, _)| *fate != Fate::Awaited);
+    let least_fate = pick([Fate::Awaited, Fate::PossiblyAwaited, Fate::Unneeded], rng)?;
+    if !is_copy && classes.iter().any(|(fate, _)| *fate >= least_fate) {
+        classes.retain(|(fate, _)| *fate >= least_fate);
     }
     let class = pick(classes, rng)?;
     let mut group: Vec<_> = messages.iter().copied().filter(|sent| (sent.fate, sent.kind) == class).collect();
@@ -127,6 +132,7 @@ struct ProtocolStep {
     at_us: u64,
     received: Option<(MessageId, &'static str)>,
     has_output: bool,
+    sent_to: Vec<NodeId>,
 }
 
 /// What a run does, without what it only draws or prints.
@@ -150,9 +156,15 @@ impl Outline {
             match record.kind {
                 Boot | Restart | Request | Timeout | Receive => {
                     let received = (record.kind == Receive).then(|| (record.message, run.message_kind(record.message)));
-                    steps.push(ProtocolStep { at_us: record.at_us, received, has_output: false });
+                    steps.push(ProtocolStep { at_us: record.at_us, received, has_output: false, sent_to: Vec::new() });
                 }
-                Send | Deliver | Reply => steps.last_mut().expect("a process boots first").has_output = true,
+                Send | Deliver | Reply => {
+                    let step = steps.last_mut().expect("a process boots first");
+                    step.has_output = true;
+                    let messages =
+                        (0..u32::from(record.count)).map(|index| run.trace().message(record.message + index));
+                    step.sent_to.extend(messages.map(|message| message.to));
+                }
                 Crash => outline.crash_count += 1,
                 _ => {}
             }
@@ -172,8 +184,11 @@ impl Outline {
             let mut reaction_us = None;
             for step in steps.iter().rev() {
                 reaction_us = step.received.and(step.has_output.then_some(step.at_us).or(reaction_us));
-                let is_awaited = reaction_us.is_some_and(|us| us <= step.at_us + round_trip_us);
-                let fate = if is_awaited { Fate::Awaited } else { Fate::Unneeded };
+                let fate = match reaction_us {
+                    Some(us) if us <= step.at_us + round_trip_us => Fate::Awaited,
+                    Some(_) => Fate::PossiblyAwaited,
+                    None => Fate::Unneeded,
+                };
                 fates.extend(step.received.map(|(id, _)| (id, fate)));
             }
         }
@@ -190,27 +205,28 @@ impl Outline {
         let steps = &self.steps[usize::from(sent.message.to)];
         let later = &steps[steps.partition_point(|step| step.at_us <= sent.message.due_us)..];
         let receives_kind = |step: &ProtocolStep| step.received.is_some_and(|(_, kind)| kind == sent.kind);
-        let relevant: Vec<_> = later.iter().filter(|step| step.has_output || receives_kind(step)).collect();
+        let asks_sender = |step: &ProtocolStep| step.sent_to.contains(&sent.message.from);
+        let relevant: Vec<_> = later.iter().filter(|step| asks_sender(step) || receives_kind(step)).collect();
         // After these steps, the receiver expects a message of this kind.
-        let round_starts = relevant.windows(2).filter(|pair| pair[0].has_output && receives_kind(pair[1]));
-        let step = match rng.range(0, 3) {
-            0 | 1 => pick(round_starts.map(|pair| pair[0]), rng),
-            2 => later.last(),
+        let round_starts = relevant.windows(2).filter(|pair| asks_sender(pair[0]) && receives_kind(pair[1]));
+        let step = match rng.range(0, 4) {
+            0..=2 => pick(round_starts.map(|pair| pair[0]), rng),
+            3 => later.last(),
             _ => None,
         };
         Some(step.or_else(|| pick(later, rng))?.at_us + ARRIVAL_GAP_US)
     }
 
-    /// Messages to one receiver arrive together if they can, as a stale majority would.
+    /// Messages from different senders to one receiver arrive together if they can, as a stale majority would.
     fn delay_actions(&self, group: &[SentMessage], is_copy: bool, end_us: u64, rng: &mut Rng) -> Vec<PlannedAction> {
-        let mut arrivals_us = BTreeMap::new();
+        let mut arrivals = BTreeMap::new();
         let mut actions = Vec::new();
         for sent in group {
             let Message { from, to, n, sent_us, due_us, .. } = sent.message;
-            let shared_us = arrivals_us.get(&to).copied().filter(|us| *us > due_us);
+            let shared_us = arrivals.get(&to).and_then(|&(sender, us)| (sender != from && us > due_us).then_some(us));
             let arrival_us = shared_us.or_else(|| self.choose_arrival_us(sent, rng));
             let Some(arrival_us) = arrival_us.filter(|us| *us <= end_us) else { continue };
-            arrivals_us.insert(to, arrival_us);
+            arrivals.insert(to, (from, arrival_us));
             let plan = |surgery| PlannedAction {
                 when: ActionTime::At(sent_us),
                 act: Action::Message { which: MessageSelector::OnLink { from, to, n }, surgery },
