@@ -302,7 +302,9 @@ class Program:
         last_ms = max((act.get("at_ms", 0) for act in scenario.file["acts"]), default=0)
         length_ms = self.anysystem.length_ms if self.anysystem else 1000
         is_short = last_ms < 1000 and length_ms == 1000
-        scenario.file.setdefault("until_ms", 1000 if is_short else round(last_ms + length_ms, 3))
+        # The simulator has the same default end, and extends it until a scenario has settled.
+        if length_ms != 1000 or all(act["act"] != {"settle": {}} for act in scenario.file["acts"]):
+            scenario.file.setdefault("until_ms", 1000 if is_short else round(last_ms + length_ms, 3))
         return {
             "id": name,
             "says": summary(function) if function else self.anysystem.next_step(operations) if self.anysystem else "",
