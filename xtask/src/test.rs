@@ -269,6 +269,9 @@ fn summary(suite: &Suite<'_>, all: &[StageResult]) -> ExitCode {
     if options.depth == Depth::Quick && options.stages.contains(&Stage::Rust) {
         println!("Skipped the unit tests of crates without uncommitted changes, and all ignored tests (--quick).");
     }
+    if options.depth == Depth::Normal && options.stages.contains(&Stage::Rust) {
+        println!("The tests that are marked as slow are not counted here; --full runs them.");
+    }
     if options.without_browser && options.stages.contains(&Stage::Browser) {
         println!("Skipped the browser tests (--without-browser).");
     }
@@ -293,6 +296,8 @@ fn run_libtest(test: &mut Command, count: &mut TestCounts, mut on_line: impl FnM
 impl Suite<'_> {
     fn start_in_background(&mut self, stage: Stage) {
         if self.background.iter().all(|running| running.stage != stage) {
+            // Two rustup processes must not install at once. The stage that needs Clippy reports a failure.
+            let _ = tools::component(self.root, "clippy", "clippy");
             self.background.extend(BackgroundStage::start(self.root, stage, self.options.depth));
         }
     }
