@@ -143,6 +143,7 @@ test('a clock is hidden until the question is answered, and wrong answers are ex
   await open(page, 'vector-clocks', 3);
   const right = ['2', '1', '0'];
   await frames(page);
+  await expect(page.locator('.inspector .answer, .relation-table')).toHaveCount(0);
   // The event table must not reveal the answer.
   await choose(page, 'Tools', 'Events');
   const text = `(${right.join(',')})`;

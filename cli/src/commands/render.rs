@@ -133,7 +133,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (theme, title) = (options.theme, run.scenario().name());
     let has_notes = run.scenario().steps.iter().any(|step| !step.notes.is_empty());
     if has_notes && format == ExportFormat::Svg && options.animation_seconds.is_none() {
-        crate::output::warn("the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not");
+        crate::terminal::warn("the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not");
     }
     let svg = || match options.animation_seconds {
         Some(seconds) => svg::write_animated(&scene, &run, &index, theme, title, seconds as f32),

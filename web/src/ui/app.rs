@@ -79,7 +79,7 @@ impl Component for App {
                 <Console model={model.clone()} log={page.console.log.clone()} open={page.console.is_open} on_command={on_command.clone()} />
                 { load_test::view(page, &model, &on_command) }
                 { self.phone_bar_view(&on_command) }
-                <PlaybackBar {model} shows_steps={page.guide.player.is_none()} on_command={on_command.clone()} />
+                <PlaybackBar model={model.clone()} shows_steps={page.guide.player.is_none()} on_command={on_command.clone()} />
                 { self.exit_control_view(&on_command) }{ self.run_dialog_view(&on_command) }
                 if page.dialogs.help_open { <HelpDialog model={model.clone()} theme={page.theme} on_command={on_command.clone()} /> }
                 if let Some(options) = page.export.dialog_options { <ExportDialog model={page.store.model()} initial_options={options} screen_size={page.canvases.diagram_size()} on_command={on_command.clone()} /> }

@@ -277,7 +277,7 @@ mod tests {
         let mut session = Session::new(default_scenario());
         session.set_axis(Axis::Logical);
         session.detail_level.clock_labels = ClockLabels::Both;
-        session.zoom(0.5, 0.2);
+        session.zoom(0.5, 0.0);
         session.detail_level.toggle_hidden(LINK_LAYER);
         session.playback.change_pace(true);
         for command in [

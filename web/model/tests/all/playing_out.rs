@@ -1,6 +1,6 @@
 //! How far a run goes on after an action.
 
-use crate::helpers::{crash, record_ms, records, request, shown_ms};
+use crate::helpers::{crash, record_ms, records, shown_ms};
 use crate::tab::Tab;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::program::ProgramCommand;
@@ -57,9 +57,8 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
     play(&mut tab, "partition S4");
     assert_eq!(elections(&tab), before + 3);
 
-    request(&mut tab, "client_B", "acquire", &json!({"resource_id": "b"}));
-    tab.go_to_end();
-    assert_ends_soon_after(&tab, &times_ms(&tab, "reply", "client_B", "granted"));
+    play(&mut tab, "client_A acquire a");
+    assert_ends_soon_after(&tab, &times_ms(&tab, "reply", "client_A", "granted"));
 
     let before = (elections(&tab), shown_ms(&tab));
     assert!(tab.session().can_keep_running());

@@ -74,8 +74,8 @@ fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
         for i in 0..player.guide.steps.len() {
             player.go_to_step(&mut s, i, false).expect("the guide has this step");
             let now_us = s.run().now_us();
-            let ringed_us =
-                s.highlighted_events().iter().map(|&id| s.run().trace().record(id).at_us).max().unwrap_or(0);
+            let ringed = s.highlighted_events().iter().filter(|_| s.question().is_none());
+            let ringed_us = ringed.map(|&id| s.run().trace().record(id).at_us).max().unwrap_or(0);
             let last = s.run().trace().len() - 1;
             let next =
                 player.guide.steps[i].commands.iter().flat_map(|c| c.command.events()).filter_map(|e| e.find(s.run()));
