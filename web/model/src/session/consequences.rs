@@ -42,7 +42,7 @@ impl Session {
 
     /// Whether the run has ended although more would happen.
     pub fn can_keep_running(&self) -> bool {
-        self.is_at_end() && !self.is_playing() && self.run.has_pending_events()
+        self.view_us() >= self.end_us() && !self.is_playing() && self.run.has_pending_events()
     }
 
     /// Plays on until the run has played out, and for at least its longest timeout.

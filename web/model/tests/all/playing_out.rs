@@ -56,6 +56,7 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
     let before = elections(&tab);
     play(&mut tab, "partition S4");
     assert_eq!(elections(&tab), before + 3);
+    assert!(tab.session().can_keep_running(), "even with messages in transit");
 
     play(&mut tab, "client_A acquire a");
     assert_ends_soon_after(&tab, &times_ms(&tab, "reply", "client_A", "granted"));

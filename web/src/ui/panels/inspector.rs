@@ -30,7 +30,7 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
         } else if let Some((a, b, relation)) = s.selected_relation().filter(|_| hovered_event(&s).is_none()) {
             { render_relation(&s, a, b, relation) }
             if props.is_expanded { { render_comparison_details(&s, a, b, relation, on_command) } }
-        } else if let Some(id) = s.explained_event() {
+        } else if let Some(id) = s.explained_event().filter(|id| !is_idle_start(&s, *id)) {
             { render_event(&s, id, props.is_expanded, on_command) }
         } else {
             <p class="note">{ "Nothing has happened yet." }</p>
@@ -68,6 +68,12 @@ pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
         _ => String::new(),
     };
     html! { <p class="sr" role="status">{ text }</p> }
+}
+
+/// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A program's start runs code.
+fn is_idle_start(s: &Session, id: RecordId) -> bool {
+    let is_chosen = s.hover() == Some(id) || s.selected().contains(&Some(id));
+    s.run().trace().record(id).kind == RecordKind::Boot && s.program().is_none() && !is_chosen
 }
 
 /// The hovered event, unless it is selected.

@@ -14,7 +14,7 @@ use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
-    let own = s.lab().spec().own_clock.map(|_| (ClockLabels::Own, "Protocol's"));
+    let own = s.lab().spec().own_clock.map(|_| (ClockLabels::Own, "The protocol's"));
     let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "Vector"), (ClockLabels::Both, "Both")];
     let choice = |(labels, name): (ClockLabels, &str)| {
         menu_choice(
