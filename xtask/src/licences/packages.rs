@@ -115,7 +115,7 @@ fn licence_files(folder: &Path) -> Result<Vec<LicenceFile>, String> {
         let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
         let matches = ["license", "licence", "copying", "copyright", "notice"].iter().any(|word| name.contains(word));
         // libffi's LICENSE-BUILDTOOLS covers only its configure scripts.
-        let is_code = [".rs", ".py", ".js", ".sh", "-buildtools"].iter().any(|suffix| name.ends_with(suffix));
+        let is_code = [".rs", ".py", ".js", ".sh", ".a", "-buildtools"].iter().any(|suffix| name.ends_with(suffix));
         let is_test_data = file.strip_prefix(folder).is_ok_and(|path| path.starts_with("tests"));
         matches && !is_code && !is_test_data
     };
