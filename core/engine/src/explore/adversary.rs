@@ -263,7 +263,7 @@ impl Adversary<'_> {
         match (record.kind, run.next_output(record.node)) {
             (RecordKind::Send, Some(RecordKind::Send)) => self.unfinished_send = Some(record),
             // Programs have no `persist` records. Their disk is written with the input.
-            (RecordKind::Receive | RecordKind::Timeout | RecordKind::Request, Some(_))
+            (RecordKind::Boot | RecordKind::Receive | RecordKind::Timeout | RecordKind::Request, Some(_))
                 if self.chance_per_mille(self.rates.crash_at_persist) =>
             {
                 self.crash_and_restart(run, record.node);

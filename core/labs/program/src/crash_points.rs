@@ -5,7 +5,7 @@
 
 use crate::protocol::Python;
 use lightcone_protocol::{Context, Interrupt, ProcessView};
-use lightcone_python_rpc::Call;
+use lightcone_python_rpc::{Call, Input};
 use lightcone_trace::RecordKind;
 
 pub(crate) fn can_lose_effects(
@@ -22,8 +22,9 @@ pub(crate) fn can_lose_effects(
     if lost.iter().any(|version| version != after) {
         false
     } else if before == after {
-        // No program can guard against losing an input before it has done anything.
-        !done.is_empty()
+        // No program can guard against losing an input before it has done anything. But a restart repeats `start`.
+        let last_step = process.durable.last_step.as_deref();
+        !done.is_empty() || matches!(last_step, Some((Call::Step(step), _)) if matches!(step.input, Input::Start))
     } else {
         // No program could deliver exactly once if a crash separated the delivery from the write that records it.
         lost_results == 0
