@@ -168,7 +168,7 @@ test('the status names a broken assumption, an unchecked rule and the result of 
   await expect(panel(page).getByRole('status')).toHaveText('The assumption “No process crashes” is broken. P1 crashes.');
 
   await fileCommand(page, 'New program');
-  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(me)\n`);
+  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(me)\nPROCESSES = 2\n`);
   await expect(panel(page).getByRole('status')).toContainText('“linearizable” is not checked');
   await expandSection(page, 'Rules');
   await expect(page.getByText('linearizable (not checked)')).toBeVisible();

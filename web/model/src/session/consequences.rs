@@ -42,7 +42,8 @@ impl Session {
 
     /// Whether the run has ended although more would happen.
     pub fn can_keep_running(&self) -> bool {
-        self.view_us() >= self.end_us() && !self.is_playing() && self.run.has_pending_events()
+        let has_ended = self.view_us() >= self.end_us() && self.run.position() == self.run.trace().len();
+        has_ended && !self.is_playing() && self.run.has_pending_events()
     }
 
     /// Plays on until the run has played out, and for at least its longest timeout.

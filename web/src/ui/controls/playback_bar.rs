@@ -34,15 +34,22 @@ pub(crate) fn PlaybackBar(Props { model, shows_steps, on_command }: &Props) -> H
             <button class="primary play" onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))} title={format!("{play} (Space)")}>
                 { icon(if s.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }{ play }
             </button>
-            <button class="quiet forward" onclick={on_command.reform(|_| Command::Session(SessionCommand::SeekStep { forward: true }))} aria-label="Next step" title="Next step (Page Down)">{ icon("M15 5v10M5 5.5l6.5 4.5L5 14.5z") }</button>
+            { forward_button(&s, on_command) }
             <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
-            if s.can_keep_running() {
-                <button class="keep-running" onclick={on_command.reform(|_| Command::Session(SessionCommand::KeepRunning))} title="Let more time pass">{ "Keep running" }</button>
-            }
             <b class="now">{ format!("{now} ms") }</b>
             { speed_menu(&s, on_command) }
             if s.tree().branches().len() > 1 { <BranchMenu model={model.clone()} {on_command} /> }
         </footer>
+    }
+}
+
+/// At the end there is no next step, so the same button lets more time pass.
+fn forward_button(s: &Session, on_command: &Callback<Command>) -> Html {
+    let send = |command: SessionCommand| on_command.reform(move |_: MouseEvent| Command::Session(command));
+    if s.can_keep_running() {
+        html! { <button class="forward keep-running" onclick={send(SessionCommand::KeepRunning)} title="Let more time pass">{ "Keep running" }</button> }
+    } else {
+        html! { <button class="quiet forward" onclick={send(SessionCommand::SeekStep { forward: true })} aria-label="Next step" title="Next step (Page Down)">{ icon("M15 5v10M5 5.5l6.5 4.5L5 14.5z") }</button> }
     }
 }
 
