@@ -103,8 +103,9 @@ export async function atEnd(page: Page, scenario = 'textbook'): Promise<void> {
 /** Presses End and waits. Long runs are simulated in slices, so `hash` and `trace` are incomplete until then. */
 export async function toEnd(page: Page): Promise<void> {
   await page.keyboard.press('End');
-  const until = await page.evaluate(() => Number(window.lightcone.scenario()['until_ms']));
-  await expect.poll(() => shownMs(page)).toBeGreaterThanOrEqual(until);
+  // A busy page may not have opened the scenario that was just clicked.
+  const until = () => page.evaluate(() => Number(window.lightcone.scenario()['until_ms']));
+  await expect.poll(async () => (await shownMs(page)) - (await until())).toBeGreaterThanOrEqual(0);
 }
 
 /** Three processes and nothing planned, for tests that do everything themselves. */
