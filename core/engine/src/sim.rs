@@ -347,8 +347,8 @@ impl World {
     pub(crate) fn has_pending_events(&self, plan: &ActionPlan) -> bool {
         let mut running = self.processes.iter().filter(|process| process.status == Status::Up);
         running.any(|process| process.armed_timers().next().is_some())
-            || self.in_flight().next().is_some()
-            || self.has_unacknowledged_frames()
+            || self.in_flight().any(|flight| flight.kind == FlightKind::Message)
+            || self.has_undelivered_frames()
             || self.workloads.iter().any(|active| active.issued_count < active.workload.count)
             || self.timed_actions_done < plan.timed.len()
     }

@@ -258,6 +258,10 @@ impl World {
         }
     }
 
+    pub(super) fn has_undelivered_frames(&self) -> bool {
+        self.channels.iter().any(|c| c.last_delivered < c.last_acked + c.outstanding.len() as u32)
+    }
+
     /// Whether some message waits to be acknowledged.
     pub(super) fn has_unacknowledged_frames(&self) -> bool {
         self.channels.iter().any(|c| !c.outstanding.is_empty())

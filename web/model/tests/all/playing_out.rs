@@ -71,11 +71,12 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
 }
 
 #[test]
-fn a_run_without_timers_or_messages_cannot_keep_running() {
-    let mut tab = started("vector-clocks", &json!({}));
-    crash(&mut tab, "P1");
-    tab.go_to_end();
+fn a_run_without_timers_can_keep_running_only_for_an_undelivered_message() {
+    let mut tab = Tab::at_end("total-order", "intro");
     assert!(!tab.session().can_keep_running());
+    crash(&mut tab, "P1");
+    play(&mut tab, "P2 multicast C");
+    assert!(tab.session().can_keep_running());
 }
 
 #[test]
