@@ -60,6 +60,9 @@ enum Compression {
     Gzip(Box<MultiGzDecoder<Vec<u8>>>),
 }
 
+// `Decoder` was released as unwind safe. With the zlib-rs backend, which calamine enables, that is no longer inferred.
+impl std::panic::UnwindSafe for Compression {}
+
 impl Default for Compression {
     fn default() -> Self {
         Compression::Unknown(Vec::new())
