@@ -11,6 +11,7 @@ use crate::terminal::{self, Failure, input_error, print_message, show_progress, 
 use json::RecordStats;
 use lightcone_core::engine::{RECORDS_MAX, Run};
 use lightcone_core::export::history;
+use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::Highlight;
 use std::io::IsTerminal;
@@ -78,8 +79,10 @@ impl Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [&options.trace, &options.history, &options.table].map(Option::as_ref);
     let stream = check_outputs([&options.scenario], &outputs)?;
-    let mut scenario = options.scenario_options.read_to_play(&options.scenario)?;
-    scenario.until_us = options.until_us.unwrap_or(scenario.until_us);
+    let scenario = match options.until_us {
+        Some(until_us) => Scenario { until_us, ..options.scenario_options.read(&options.scenario)? },
+        None => options.scenario_options.read_to_play(&options.scenario)?,
+    };
     let mut run = Run::new(scenario);
     if let Some(advice) = run.timing_advice().filter(|advice| advice.mark == Highlight::Bad) {
         warn(advice.says);

@@ -70,6 +70,7 @@ pub struct Session {
     handlers: debugger::HandlerCache,
     /// Id of the built-in scenario this began with.
     builtin_id: Option<&'static str>,
+    is_open_ended: bool,
     playback: Playback,
     viewport: Viewport,
     detail_level: DetailLevel,
@@ -103,8 +104,17 @@ pub struct Session {
 impl Session {
     /// Opens a scenario at its beginning, playing.
     pub fn new(scenario: Scenario) -> Session {
+        Session::from_run(Run::new(scenario))
+    }
+
+    /// Opens a scenario as its program defines it, which may be to run until it has settled. A saved one has a fixed end.
+    pub(crate) fn open_ended(scenario: Scenario) -> Session {
         let mut run = Run::new(scenario);
         run.extend_until_settled();
+        Session { is_open_ended: true, ..Session::from_run(run) }
+    }
+
+    fn from_run(mut run: Run) -> Session {
         let default_view = diagram::default_view(run.scenario());
         // Processes accept requests only after they have booted at time 0.
         run.seek_time(0, u32::MAX);
@@ -122,6 +132,7 @@ impl Session {
             handlers: debugger::HandlerCache::default(),
             index,
             builtin_id: builtin,
+            is_open_ended: false,
             playback: Playback::new(until_us),
             viewport: Viewport::new(default_view),
             detail_level: DetailLevel::new(labels),
@@ -359,7 +370,7 @@ impl Session {
     }
 
     fn restarted_with(&self, scenario: Scenario) -> Session {
-        let mut next = Session::new(scenario);
+        let mut next = Session::open_ended(scenario);
         (next.viewport.axis, next.viewport.width_px) = (self.viewport.axis, self.viewport.width_px);
         next.playback.pace = self.playback.pace;
         next.viewport.window = next.default_window();

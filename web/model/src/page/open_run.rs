@@ -46,7 +46,8 @@ impl Page {
             Ok(scenario) => {
                 self.notices.dismiss();
                 program::before_opening(self, scenario.lab);
-                let next = Session::new(scenario);
+                let is_definition = scenario.lab.spec().scenarios.iter().any(|builtin| builtin.json() == text);
+                let next = if is_definition { Session::open_ended(scenario) } else { Session::new(scenario) };
                 let undo_label = format!("open {}", next.title());
                 let was_custom_run = self.store.read().scenario().builtin().is_none();
                 self.open_in_new_history_entry(next, undo_label);

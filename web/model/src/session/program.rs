@@ -96,7 +96,9 @@ impl Session {
             self.run.seek(position);
             self.on_cursor_moved();
         }
-        self.run.extend_until_settled();
+        if self.is_open_ended {
+            self.run.extend_until_settled();
+        }
         if was_blocked {
             self.start_long_seek(self.playback.long_seek_target_us.unwrap_or(self.playback.view_us));
         }

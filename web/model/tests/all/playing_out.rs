@@ -99,6 +99,12 @@ def scenario_waits():
         tab.go_to_end();
         assert_eq!(records(&tab, "deliver").len(), deliveries);
         assert_eq!(tab.session().run().unchecked_rules().len(), unchecked);
+
+        let mut saved = tab.session().scenario();
+        saved.until_us = 1_000_000;
+        tab.open_file("saved.lightcone.json", saved.to_json());
+        tab.go_to_end();
+        assert_eq!(records(&tab, "deliver").len(), 0, "a saved run keeps its end");
     }
 }
 
