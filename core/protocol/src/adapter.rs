@@ -12,6 +12,7 @@ use super::{
     Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation, ProcessView, RuleCheck, Situation, StateCheck,
     TimingAdvice, TracePrefix, TypedTrace, UncheckedRule,
 };
+use crate::meter::MeterCursor;
 use borsh::BorshSerialize;
 use lightcone_base::json::JsonObject;
 use lightcone_base::shared_vec::LargeSharedVec;
@@ -23,6 +24,7 @@ use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
 use lightcone_trace::hints::{Hint, RunHints};
 use lightcone_trace::{MessageId, NONE, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId};
 use std::any::Any;
+use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
@@ -38,6 +40,8 @@ pub(crate) struct ProtocolAdapter<P: Presentation> {
     timers: Vec<P::Timer>,
     /// Empty between steps; kept to reuse its allocation.
     out: Out<P>,
+    /// Keeps a loop over [`DynProtocol::metered_samples`] linear.
+    meter_cursor: RefCell<Option<MeterCursor<P>>>,
 }
 
 /// The [`DynState`] of protocol `P`.
@@ -120,6 +124,7 @@ impl<P: Presentation> ProtocolAdapter<P> {
         ProtocolAdapter {
             spec,
             ctx,
+            meter_cursor: RefCell::new(None),
             messages: LargeSharedVec::default(),
             notes: LargeSharedVec::default(),
             timers: Vec::new(),
@@ -436,6 +441,21 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             all.extend(samples.drain(..).map(|sample| (id, sample)));
         }
         (all, meter.open_interval(now_us))
+    }
+
+    fn metered_samples(&self, records: RecordsView<'_>, id: RecordId) -> Vec<Sample> {
+        let (first, trace_revision) = (records.trace.first(), records.trace.revision());
+        let is_usable =
+            |cursor: &MeterCursor<P>| cursor.trace_revision == trace_revision && (first..=id).contains(&cursor.next);
+        let restart = || Some(MeterCursor { meter: P::meter(&self.ctx)?, next: first, trace_revision });
+        let Some(mut cursor) = self.meter_cursor.take().filter(is_usable).or_else(restart) else { return Vec::new() };
+        let (cx, mut samples) = (self.check_context(records), Vec::new());
+        for id in cursor.next..=id {
+            samples.clear();
+            cursor.meter.observe(&cx, id, records.trace.record(id), &mut samples);
+        }
+        self.meter_cursor.replace(Some(MeterCursor { next: id + 1, ..cursor }));
+        samples
     }
 
     fn pending_records(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<RecordKind> {

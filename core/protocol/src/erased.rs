@@ -214,6 +214,10 @@ pub trait DynProtocol: DynClone {
     ) -> (Vec<(RecordId, Sample)>, Option<Sample>) {
         (Vec::new(), None)
     }
+    /// The samples that the lab's meter takes of one record.
+    fn metered_samples(&self, _records: RecordsView<'_>, _id: RecordId) -> Vec<Sample> {
+        Vec::new()
+    }
     /// The kind of each message and record that the current step of a process has yet to write.
     fn pending_records(&self, _protocol_state: &dyn DynState, _node: NodeId) -> Vec<RecordKind> {
         Vec::new()

@@ -25,3 +25,11 @@ pub trait Meter<P: Protocol>: DynClone {
 }
 
 dyn_clone::clone_trait_object!(<P: Protocol> Meter<P>);
+
+/// A meter that has seen the records before `next`.
+#[derive(Clone)]
+pub(crate) struct MeterCursor<P: Protocol> {
+    pub(crate) meter: Box<dyn Meter<P>>,
+    pub(crate) next: RecordId,
+    pub(crate) trace_revision: u32,
+}

@@ -51,6 +51,9 @@ impl Comparison {
         run.seek_time(until_us, u32::MAX);
         // Charts end at the last event.
         run.seek_time(run.now_us(), u32::MAX);
+        let by_record: Vec<_> = (0..run.position()).flat_map(|id| run.samples(id)).collect();
+        let in_one_pass: Vec<_> = run.timed_samples().into_iter().map(|(_, sample)| sample).collect();
+        assert!(in_one_pass.starts_with(&by_record) && in_one_pass.len() <= by_record.len() + 1, "{context}");
         let expected = expected_values(&run).values;
         for series in spec.series {
             let prefix = format!("{}: {}", series.title, series.line);

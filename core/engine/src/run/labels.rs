@@ -102,11 +102,10 @@ impl Run {
         self.store.note(record).is_some_and(|note| self.store.machine.discards_item(note))
     }
 
-    /// A record's samples for the lab's series. It may read all earlier records, so prefer [`Run::timed_samples`].
+    /// A record's samples for the lab's series. Ask in the order of the trace: going back reads all earlier records again.
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
-        let (metered, _) = self.store.machine.replay_meter(self.store.records(), id + 1, self.trace().record(id).at_us);
-        let own = metered.into_iter().filter(|(record, _)| *record == id).map(|(_, sample)| sample);
-        self.note_samples(id).into_iter().chain(own).collect()
+        let metered = self.store.machine.metered_samples(self.store.records(), id);
+        self.note_samples(id).into_iter().chain(metered).collect()
     }
 
     /// All samples up to the cursor with their times, oldest first.
