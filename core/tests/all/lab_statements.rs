@@ -31,7 +31,7 @@ fn a_band_names_every_lock_and_its_mode() {
         [(0, "x", "exclusive"), (0, "y", "shared"), (1, "y", "shared"), (2, "z", "exclusive"), (2, "x", "shared")];
     for (lab, awaited) in [("raft-lock", "x"), ("zk-lock", "c1")] {
         let expected = [
-            ("Holds x and y (shared)".into(), Hue::Green),
+            ("Holds y (shared) and x".into(), Hue::Green),
             ("Holds y (shared)".into(), Hue::Blue),
             (format!("Holds z, waits (shared) for {awaited}"), Hue::Amber),
         ];

@@ -16,7 +16,10 @@ pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Opti
     // The mode follows the verb, because the name may be that of a client with another mode.
     let awaited = awaited.map(|(name, is_shared)| format!("{} for {name}", with_mode("waits", is_shared)));
     let list = held.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-    let names: Vec<String> = held.iter().map(|(name, is_shared)| with_mode(name, *is_shared)).collect();
+    // Shared locks come first, since "x and y (shared)" could mean both.
+    let in_order =
+        held.iter().filter(|(_, is_shared)| *is_shared).chain(held.iter().filter(|(_, is_shared)| !is_shared));
+    let names: Vec<String> = in_order.map(|(name, is_shared)| with_mode(name, *is_shared)).collect();
     let shared_count = held.iter().filter(|(_, is_shared)| *is_shared).count();
     let holds = names.split_last().map(|(last, others)| match (names.len(), shared_count) {
         (1, _) => format!("Holds {last}"),
