@@ -60,12 +60,36 @@ pub(crate) fn format_total(report: &TestReport) -> String {
     format!("{}, {}{reason}", report.summary(), format_score(report.points(), report.max_points()))
 }
 
-/// The result in words, and as a symbol.
-pub(crate) fn verdict(test: &TestResult) -> (&'static str, char) {
-    match test.passed() {
-        true if test.is_unchecked() => ("not checked", '?'),
-        true => ("passed", '✓'),
-        false => ("failed", '✗'),
+#[derive(Clone, Copy)]
+pub(crate) enum Verdict {
+    Passed,
+    Failed,
+    NotChecked,
+}
+
+impl Verdict {
+    pub(crate) fn of(test: &TestResult) -> Verdict {
+        match test.passed() {
+            true if test.is_unchecked() => Verdict::NotChecked,
+            true => Verdict::Passed,
+            false => Verdict::Failed,
+        }
+    }
+
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Verdict::Passed => "passed",
+            Verdict::Failed => "failed",
+            Verdict::NotChecked => "not checked",
+        }
+    }
+
+    pub(crate) fn symbol(self) -> char {
+        match self {
+            Verdict::Passed => '✓',
+            Verdict::Failed => '✗',
+            Verdict::NotChecked => '?',
+        }
     }
 }
 

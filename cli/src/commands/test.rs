@@ -11,7 +11,7 @@ use crate::terminal::{
 };
 use crate::testing::worker::{self, Extras, Outcome, Tester};
 use crate::testing::{
-    TestsFile, failing_run, format_score, format_total, paragraphs, read_program, replay_link, safe_file_stem, verdict,
+    TestsFile, Verdict, failing_run, format_score, format_total, paragraphs, read_program, replay_link, safe_file_stem,
 };
 use lightcone_core::base::json::pretty;
 use lightcone_core::grading::{TestReport, TestResult};
@@ -143,12 +143,13 @@ fn format_results(report: &TestReport, options: &Options) -> String {
         .word_splitter(textwrap::WordSplitter::NoHyphenation);
     let mut lines = Vec::new();
     for test in &report.tests {
-        let (verdict, mark) = verdict(test);
+        let verdict = Verdict::of(test);
+        let mark = verdict.symbol();
         let (name, score) = (escape_controls(&test.name), format_score(test.points(), test.max_points));
-        let (style, score) = match test.passed() {
-            true if test.is_unchecked() => (BOLD, verdict.into()),
-            true => (SUCCESS_STYLE, score),
-            false => (ERROR_STYLE, score),
+        let (style, score) = match verdict {
+            Verdict::NotChecked => (BOLD, verdict.label().into()),
+            Verdict::Passed => (SUCCESS_STYLE, score),
+            Verdict::Failed => (ERROR_STYLE, score),
         };
         lines.push(format!("{style}{mark} {name}{style:#} {FAINT}({score}){FAINT:#}"));
         let description = [test.description.clone()].into_iter().filter(|_| !test.passed());

@@ -52,8 +52,6 @@ pub(crate) const EVENT_MEANINGS: [(RecordKind, &str); 14] = [
     (RecordKind::Drop, "Lost"),
 ];
 
-pub(crate) const VIOLATION_MEANING: &str = "Violates the rule";
-
 /// How to read a diagram, and what it hides.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DiagramNote {
@@ -92,10 +90,10 @@ impl LegendSymbol {
         let others = [
             (LegendSymbol::Routine, hints.faint_meaning),
             (LegendSymbol::Notification, hints.dashed_meaning),
-            (LegendSymbol::Violation, VIOLATION_MEANING),
+            (LegendSymbol::Violation, "Violates the rule"),
         ];
         let bands = hints.band_keys.iter().map(|key| (LegendSymbol::Band(*key), key.meaning));
-        marks.into_iter().chain(others).chain(bands).filter(|(_, meaning)| !meaning.is_empty()).collect()
+        bands.chain(marks).chain(others).filter(|(_, meaning)| !meaning.is_empty()).collect()
     }
 
     /// A small picture of the symbol alone.

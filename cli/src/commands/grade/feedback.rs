@@ -6,7 +6,7 @@ use super::files::has_extension;
 use crate::output::write_file;
 use crate::terminal::{Failure, file_error};
 use crate::testing::worker::Outcome;
-use crate::testing::{failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem, verdict};
+use crate::testing::{Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem};
 use lightcone_core::diagram::svg::escape;
 use lightcone_core::grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
@@ -73,7 +73,8 @@ impl FeedbackFolder {
     }
 
     fn section(&self, test: &TestResult, figure: Option<String>) -> String {
-        let (verdict, mark) = verdict(test);
+        let verdict = Verdict::of(test);
+        let (verdict, mark) = (verdict.label(), verdict.symbol());
         let class = verdict.replace(' ', "-");
         let (name, score) = (escape(&test.name), format_score(test.points(), test.max_points));
         let mut html =

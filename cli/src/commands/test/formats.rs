@@ -1,6 +1,6 @@
 //! The results of `test` for other programs. `site` is the address of the page, for links that replay failures.
 
-use crate::testing::{failing_run, format_points, format_total, paragraphs, replay_link, verdict};
+use crate::testing::{Verdict, failing_run, format_points, format_total, paragraphs, replay_link};
 use lightcone_core::base::json::{JsonObject, quote};
 use lightcone_core::diagram::svg::escape;
 use lightcone_core::grading::{TestReport, TestResult, TestStatus};
@@ -21,7 +21,7 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
         let mut object = JsonObject::new();
         object.text("name", &test.name).bool("passed", test.passed() && !test.is_unchecked());
         if test.is_unchecked() {
-            object.text("status", verdict(test).0);
+            object.text("status", Verdict::of(test).label());
         }
         object.raw("points", &format_points(test.points())).raw("max_points", &format_points(test.max_points));
         match &test.status {
@@ -53,7 +53,7 @@ pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
             // Neither of the two values of `status` would be true.
             object.text("name", &format!("{} (not checked)", test.name));
         } else {
-            object.text("name", &test.name).text("status", verdict(test).0);
+            object.text("name", &test.name).text("status", Verdict::of(test).label());
         }
         object.raw("score", &format_points(test.points())).raw("max_score", &format_points(test.max_points));
         object.text("output", &details(test, site)).end()

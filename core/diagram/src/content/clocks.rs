@@ -80,7 +80,10 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
 }
 
 fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: bool, clock: &mut Clock) {
-    let (lamport, protocol_clock) = (run.trace().record(id).lamport, run.protocol_clock(id));
+    let is_comparable = run.scenario().lab.spec().own_clock.is_none();
+    // Finding the protocol's clock may mean searching the past.
+    let protocol_clock = (is_comparable || view.labels == ClockLabels::Own).then(|| run.protocol_clock(id)).flatten();
+    let lamport = run.trace().record(id).lamport;
     let vector = run.observer_clock(id).unwrap_or_default();
     let text = match (view.labels, &protocol_clock) {
         (ClockLabels::None, _) | (ClockLabels::Own, None) => return,
@@ -90,7 +93,6 @@ fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: b
         (ClockLabels::Vector, _) => format_vector(&vector),
         (ClockLabels::Both, _) => format!("{lamport} {}", format_vector(&vector)),
     };
-    let is_comparable = run.scenario().lab.spec().own_clock.is_none();
     match protocol_clock {
         Some((_, after)) if is_comparable && after != vector => {
             clock.is_wrong = true;

@@ -3,7 +3,7 @@
 use super::RowLayout;
 use crate::Axis;
 use crate::content::WITHIN_GROUP;
-use crate::legend::{EVENT_MEANINGS, LegendSymbol, VIOLATION_MEANING};
+use crate::legend::LegendSymbol;
 use crate::painter::{ArrowEnd, ArrowLine};
 use lightcone_base::format::pluralize;
 use lightcone_trace::hints::Stroke;
@@ -15,7 +15,6 @@ const ENTRIES_NAMED_MAX: usize = 4;
 
 impl RowLayout<'_> {
     pub(super) fn describe_symbols(&mut self, lines: &[ArrowLine]) {
-        let hints = &self.index.hints.run;
         let spots = || self.spots.iter().filter(|spot| self.is_in_row(spot.x) && !self.is_in_box(spot.x, spot.lane));
         let has_kind = |kind: RecordKind| match kind {
             RecordKind::Drop => lines.iter().any(|line| line.end == ArrowEnd::Lost),
@@ -24,30 +23,20 @@ impl RowLayout<'_> {
         let has_stroke = |stroke: Stroke| lines.iter().any(|line| line.stroke == stroke && !line.hitbox.link);
         let has_band =
             |letter: &str| self.bands.iter().any(|band| band.hint.wordings.last().is_some_and(|word| word == letter));
-        let keys: Vec<_> = hints
-            .band_keys
-            .iter()
-            .filter(|key| has_band(key.letter))
-            .map(|key| (LegendSymbol::Band(*key), key.meaning))
-            .collect();
         // Where letters need the room, dots and rings go without saying.
         let is_obvious =
             |kind: RecordKind| self.has_columns() && matches!(kind, RecordKind::Send | RecordKind::Receive);
-        let marks = EVENT_MEANINGS.into_iter().filter(|&(kind, _)| has_kind(kind) && !is_obvious(kind));
-        let marks = marks.map(|(kind, meaning)| {
-            (LegendSymbol::Event(kind), if kind == RecordKind::Deliver { hints.chip_meaning } else { meaning })
+        let mut legend = LegendSymbol::all(self.index);
+        legend.retain(|&(symbol, _)| match symbol {
+            LegendSymbol::Band(key) => has_band(key.letter),
+            LegendSymbol::Event(kind) => has_kind(kind) && !is_obvious(kind),
+            LegendSymbol::Routine => has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(),
+            LegendSymbol::Notification => has_stroke(Stroke::Dashed),
+            LegendSymbol::Violation => self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some()),
+            LegendSymbol::Tear | LegendSymbol::Vote { .. } => false,
         });
-        let has_highlight = self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some());
         let tear = if self.view.excerpt.keeps_bands { "Messages left out" } else { "Events left out" };
-        let others = [
-            (has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(), LegendSymbol::Routine, hints.faint_meaning),
-            (has_stroke(Stroke::Dashed), LegendSymbol::Notification, hints.dashed_meaning),
-            (self.painter.scene.is_torn, LegendSymbol::Tear, tear),
-            (has_highlight, LegendSymbol::Violation, VIOLATION_MEANING),
-        ];
-        let others = others.into_iter().filter(|(applies, _, meaning)| *applies && !meaning.is_empty());
-        let legend =
-            keys.into_iter().chain(marks).chain(others.map(|(_, symbol, meaning)| (symbol, meaning))).collect();
+        legend.extend(self.painter.scene.is_torn.then_some((LegendSymbol::Tear, tear)));
         self.painter.scene.legend = legend;
     }
 
