@@ -105,7 +105,7 @@ impl Run {
     /// A record's samples for the lab's series. Ask in the order of the trace: going back reads all earlier records again.
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
         let metered = self.store.machine.metered_samples(self.store.records(), id);
-        self.note_samples(id).into_iter().chain(metered).collect()
+        metered.into_iter().chain(self.note_samples(id)).collect()
     }
 
     /// All samples up to the cursor with their times, oldest first.
