@@ -17,6 +17,7 @@ mod record_store;
 mod run;
 pub mod shrink;
 mod sim;
+pub mod story;
 
 pub use lightcone_protocol::erased::HintedRecord;
 pub use run::{HintSource, NOT_SETTLED, Run, ViolationReport, run};

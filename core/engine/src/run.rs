@@ -36,7 +36,7 @@ pub const NOT_SETTLED: &str = "the run has not settled";
 pub struct Run {
     scenario: Scenario,
     plan: ActionPlan,
-    store: RecordStore,
+    pub(crate) store: RecordStore,
     /// The state after the last record.
     head: World,
     /// The state at the cursor; `None` if the cursor is at the head.
@@ -299,6 +299,10 @@ impl Run {
     /// Replaces the scenario's steps, which do not affect the run.
     pub fn set_steps(&mut self, steps: Vec<lightcone_scenario::Step>) {
         self.scenario.steps = steps;
+    }
+
+    pub fn set_title(&mut self, title: String) {
+        self.scenario.title = title;
     }
 
     /// Ends all faults, runs until only periodic traffic remains, then checks liveness.

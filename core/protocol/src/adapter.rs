@@ -4,14 +4,15 @@
 //! new lab adds little code.
 
 use super::erased::{
-    DetectedViolation, DynHints, DynInput, DynProtocol, DynRequest, DynState, HintedRecord, PendingEffect, RecordsView,
-    StepOutcome,
+    DetectedViolation, DynHints, DynInput, DynNarrator, DynProtocol, DynRequest, DynState, HintedRecord, PendingEffect,
+    RecordsView, StepOutcome,
 };
 use super::{
     self as protocol, BrokenAssumption, CheckContext, Context, DiagramHints, Effect, EffectKind, HintContext,
     Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation, ProcessView, RuleCheck, Situation, StateCheck,
-    TimingAdvice, TracePrefix, TypedTrace, UncheckedRule,
+    TimingAdvice, TracePrefix, TrackHint, TypedTrace, UncheckedRule,
 };
+use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::meter::MeterCursor;
 use borsh::BorshSerialize;
 use lightcone_base::json::JsonObject;
@@ -21,7 +22,7 @@ use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
 use lightcone_trace::debugger::{HandlerTrace, Variable};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
-use lightcone_trace::hints::{Hint, RunHints};
+use lightcone_trace::hints::{Hint, LaneGroup, RunHints};
 use lightcone_trace::{MessageId, NONE, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId};
 use std::any::Any;
 use std::cell::RefCell;
@@ -82,6 +83,7 @@ impl<P: Presentation> ProcessSlot<P> {
 }
 
 const VEC_WRITE_INFALLIBLE: &str = "writing to a Vec cannot fail";
+const NARRATOR_MATCHES_PROTOCOL: &str = "a narrator stays with the lab that made it";
 const STATE_MATCHES_PROTOCOL: &str = "an interior belongs to the machine that made it";
 
 impl<P: Presentation> TypedState<P> {
@@ -175,9 +177,19 @@ impl<P: Presentation> ProtocolAdapter<P> {
         let history = TypedTrace { trace, details, messages: &self.messages, notes: &self.notes };
         CheckContext { ctx: &self.ctx, history }
     }
+
+    fn hint_context<'a>(&'a self, records: RecordsView<'a>, record: HintedRecord) -> HintContext<'a, P> {
+        let (HintedRecord { id, band, changes_band }, history) = (record, self.check_context(records).history);
+        HintContext { ctx: &self.ctx, history, id, record: records.trace.record(id), band, changes_band }
+    }
+
+    fn typed_hints(source: &mut dyn DynHints) -> &mut Box<dyn DiagramHints<P>> {
+        (source as &mut dyn Any).downcast_mut().expect("a source of hints stays with the lab that made it")
+    }
 }
 
 impl<P: Presentation> DynHints for Box<dyn DiagramHints<P>> {}
+impl<P: Presentation> DynNarrator for Box<dyn Narrator<P>> {}
 
 impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     fn spec(&self) -> &'static LabSpec {
@@ -509,11 +521,51 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         record: HintedRecord,
         hints: &mut Vec<Hint>,
     ) {
-        let source: &mut Box<dyn DiagramHints<P>> =
-            (source as &mut dyn Any).downcast_mut().expect("a source of hints stays with the lab that made it");
-        let (HintedRecord { id, band, changes_band }, history) = (record, self.check_context(records).history);
-        let record = records.trace.record(id);
-        source.observe(&HintContext { ctx: &self.ctx, history, id, record, band, changes_band }, hints);
+        Self::typed_hints(source).observe(&self.hint_context(records, record), hints);
+    }
+
+    fn collect_track_hints(
+        &self,
+        source: &mut dyn DynHints,
+        records: RecordsView<'_>,
+        record: HintedRecord,
+        hints: &mut Vec<TrackHint>,
+    ) {
+        Self::typed_hints(source).observe_tracks(&self.hint_context(records, record), hints);
+    }
+
+    fn overview_group(&self) -> Option<LaneGroup> {
+        P::diagram_hints(&self.ctx)?.overview_group(&self.ctx)
+    }
+
+    fn start_narrator(&self) -> Option<Box<dyn DynNarrator>> {
+        Some(Box::new(P::narrator(&self.ctx)?))
+    }
+
+    fn find_episodes(
+        &self,
+        narrator: &mut dyn DynNarrator,
+        records: RecordsView<'_>,
+        end: RecordId,
+        log: &mut EpisodeLog,
+    ) {
+        let narrator: &mut Box<dyn Narrator<P>> =
+            (narrator as &mut dyn Any).downcast_mut().expect(NARRATOR_MATCHES_PROTOCOL);
+        let cx = self.check_context(records);
+        while log.record_count() < end {
+            log.add_record(records, |id, log| narrator.observe(&cx, id, records.trace.record(id), log));
+        }
+    }
+
+    fn ask_narrator(
+        &self,
+        narrator: &dyn DynNarrator,
+        records: RecordsView<'_>,
+        log: &EpisodeLog,
+        query: NarratorQuery<'_>,
+    ) -> Option<Wording> {
+        let narrator = (narrator as &dyn Any).downcast_ref::<Box<dyn Narrator<P>>>().expect(NARRATOR_MATCHES_PROTOCOL);
+        query.ask(&**narrator, &self.check_context(records), log)
     }
 
     fn has_bands(&self) -> bool {

@@ -6,7 +6,7 @@
 use crate::{Context, ProcessView, Protocol};
 use dyn_clone::DynClone;
 use lightcone_base::shared_vec::LargeSharedVec;
-use lightcone_trace::{Detail, Record, RecordId, Trace};
+use lightcone_trace::{Action, Detail, NONE, Record, RecordId, RequestAction, Trace};
 
 /// A broken rule, as a check reports it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +39,27 @@ impl<'a, P: Protocol> TypedTrace<'a, P> {
     /// The note attached to a record.
     pub fn note(&self, record: &Record) -> Option<&'a P::Note> {
         Some(self.notes.at(Detail::for_record(self.details, record)?.note()? as usize))
+    }
+
+    /// The request that a `request` record makes.
+    pub fn request(&self, record: &Record) -> Option<&'a RequestAction> {
+        match Detail::for_record(self.details, record)? {
+            Detail::Request(action, _) if let Action::Request(request) = &**action => Some(request),
+            _ => None,
+        }
+    }
+
+    /// The action of a `partition`, `heal`, `network` or `act` record.
+    pub fn action(&self, record: &Record) -> Option<&'a Action> {
+        match Detail::for_record(self.details, record)? {
+            Detail::Act(action) => Some(action),
+            _ => None,
+        }
+    }
+
+    /// The message that a record receives or loses, or the first one that it sends.
+    pub fn message(&self, record: &Record) -> Option<&'a P::Message> {
+        (record.message != NONE).then(|| self.messages.at(record.message as usize))
     }
 }
 

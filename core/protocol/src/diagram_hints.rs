@@ -3,8 +3,9 @@
 use crate::{Context, Protocol, TypedTrace};
 use dyn_clone::DynClone;
 use lightcone_trace::frame::Band;
-use lightcone_trace::hints::{Hint, RunHints};
-use lightcone_trace::{Action, Detail, MessageId, NONE, Record, RecordId, RecordKind, RequestAction};
+use lightcone_trace::hints::{BandHint, Hint, LaneGroup, RunHints};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction};
+use std::rc::Rc;
 
 /// Sees each record of a run once, in order, and says how to draw it.
 ///
@@ -18,6 +19,36 @@ pub trait DiagramHints<P: Protocol>: DynClone {
 
     /// Adds the hints that follow from one more record. `hints` already has the defaults; later hints win.
     fn observe(&mut self, cx: &HintContext<'_, P>, hints: &mut Vec<Hint>);
+
+    /// Called after [`DiagramHints::observe`], for lanes that have a band for each of several subjects.
+    fn observe_tracks(&mut self, _cx: &HintContext<'_, P>, _hints: &mut Vec<TrackHint>) {}
+
+    /// Processes that share a lane only in an overview whose story is not about them. For a lab without [`RunHints::groups`].
+    fn overview_group(&self, _ctx: &Context<P>) -> Option<LaneGroup> {
+        None
+    }
+}
+
+/// The lane that a track is part of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum TrackOwner {
+    Process(NodeId),
+    /// The lab's first group.
+    Group,
+}
+
+/// A hint about tracks. A track is a thin row of a lane that follows one subject, such as an address, a lock or a queue.
+/// Tracks replace the lane's own band, and have their subjects written beside them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TrackHint {
+    /// Adds a track with the band that it has from the start of the run. Does nothing if the track exists.
+    Declare(TrackOwner, Rc<str>, Option<BandHint>),
+    /// The band of a declared track from this record on.
+    Band(TrackOwner, Rc<str>, Option<BandHint>),
+    /// This record's mark lies on a subject's track. Records without a subject take one from their process's step.
+    Subject(Rc<str>),
 }
 
 dyn_clone::clone_trait_object!(<P> DiagramHints<P> where P: Protocol);
@@ -42,10 +73,7 @@ impl<'a, P: Protocol> HintContext<'a, P> {
 
     /// The request that a `request` record makes.
     pub fn request(&self) -> Option<&'a RequestAction> {
-        match Detail::for_record(self.history.details, self.record)? {
-            Detail::Request(action, _) if let Action::Request(request) = &**action => Some(request),
-            _ => None,
-        }
+        self.history.request(self.record)
     }
 
     /// The messages that the record sends.

@@ -8,8 +8,9 @@
 
 use super::{
     BrokenAssumption, CrashNotice, EffectKind, Interrupt, InvalidValue, RuleViolation, Situation, TimingAdvice,
-    UncheckedRule,
+    TrackHint, UncheckedRule,
 };
+use crate::episodes::{EpisodeLog, NarratorQuery, Wording};
 use dyn_clone::DynClone;
 use lightcone_base::json::JsonObject;
 use lightcone_base::shared_vec::LargeSharedVec;
@@ -18,7 +19,7 @@ use lightcone_spec::{LabSpec, LinkSettings, Sample, Value};
 use lightcone_trace::debugger::{HandlerTrace, Variable};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
-use lightcone_trace::hints::{Hint, RunHints};
+use lightcone_trace::hints::{Hint, LaneGroup, RunHints};
 use lightcone_trace::{Detail, MessageId, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId, Trace};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -84,6 +85,11 @@ dyn_clone::clone_trait_object!(DynState);
 pub trait DynHints: Any + DynClone {}
 
 dyn_clone::clone_trait_object!(DynHints);
+
+/// A lab's [`Narrator`](crate::episodes::Narrator).
+pub trait DynNarrator: Any + DynClone {}
+
+dyn_clone::clone_trait_object!(DynNarrator);
 
 /// A record that needs hints.
 #[derive(Clone, Copy, Debug)]
@@ -262,6 +268,47 @@ pub trait DynProtocol: DynClone {
         _record: HintedRecord,
         _hints: &mut Vec<Hint>,
     ) {
+    }
+
+    /// Like [`DynProtocol::collect_hints`], for tracks.
+    fn collect_track_hints(
+        &self,
+        _source: &mut dyn DynHints,
+        _records: RecordsView<'_>,
+        _record: HintedRecord,
+        _hints: &mut Vec<TrackHint>,
+    ) {
+    }
+
+    /// See [`DiagramHints::overview_group`](crate::DiagramHints::overview_group).
+    fn overview_group(&self) -> Option<LaneGroup> {
+        None
+    }
+
+    /// See [`Presentation::narrator`](crate::Presentation::narrator).
+    fn start_narrator(&self) -> Option<Box<dyn DynNarrator>> {
+        None
+    }
+
+    /// Adds the records before `end` that the log lacks.
+    fn find_episodes(
+        &self,
+        _narrator: &mut dyn DynNarrator,
+        _records: RecordsView<'_>,
+        _end: RecordId,
+        _log: &mut EpisodeLog,
+    ) {
+    }
+
+    /// One of the narrator's texts.
+    fn ask_narrator(
+        &self,
+        _narrator: &dyn DynNarrator,
+        _records: RecordsView<'_>,
+        _log: &EpisodeLog,
+        _query: NarratorQuery<'_>,
+    ) -> Option<Wording> {
+        None
     }
 
     /// Badges for the cluster view.

@@ -17,6 +17,7 @@ mod check;
 mod compat;
 mod diagram_hints;
 mod effects;
+pub mod episodes;
 pub mod erased;
 mod extensions;
 mod interrupt;
@@ -33,7 +34,7 @@ pub use check::{
 };
 #[doc(hidden)]
 pub use compat::Of;
-pub use diagram_hints::{DiagramHints, HintContext};
+pub use diagram_hints::{DiagramHints, HintContext, TrackHint, TrackOwner};
 pub use effects::{CrashNotice, Effect, EffectKind, Input, Out};
 pub use extensions::{CrashDetector, Debugger, Extensions};
 pub use interrupt::{Interrupt, Interruption, InterruptionKind};

@@ -4,6 +4,7 @@ use super::{
     Context, DiagramHints, Extensions, Meter, PastSearch, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice,
     TracePrefix,
 };
+use crate::episodes::Narrator;
 use lightcone_base::json::JsonObject;
 use lightcone_spec::{LinkSettings, Sample, Value};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -135,6 +136,11 @@ pub trait Presentation: Protocol {
 
     /// Says how the diagram draws this lab's records, where the defaults are not clear enough.
     fn diagram_hints(_ctx: &Context<Self>) -> Option<Box<dyn DiagramHints<Self>>> {
+        None
+    }
+
+    /// Finds and words this lab's episodes. Without a narrator, they follow from causality.
+    fn narrator(_ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
         None
     }
 

@@ -49,7 +49,7 @@ pub struct Scenario {
     /// The actions, in file order.
     pub acts: Vec<PlannedAction>,
     pub until_us: u64,
-    /// Empty in a built-in scenario; see [`Scenario::effective_steps`].
+    /// Empty in a built-in scenario. It also holds the subtitle, so prefer [`Scenario::effective_steps`].
     pub steps: Vec<Step>,
 }
 
@@ -127,6 +127,12 @@ impl Scenario {
         same.peek().is_some() && !same.any(|(_, found)| Scenario { seed: self.seed, ..found } == *self)
     }
 
+    /// Like [`Scenario::is_changed`], but another seed counts too, since it may give another outcome.
+    pub fn has_outdated_title(&self) -> bool {
+        let mut same = self.comparable_builtins().filter(|(_, found)| found.title == self.title).peekable();
+        same.peek().is_some() && !same.any(|(_, found)| found == *self)
+    }
+
     /// Parses a scenario for one of `labs`. Errors give the JSON path.
     pub fn parse(text: &str, labs: &[&'static dyn Lab]) -> Result<Scenario, InputError> {
         let doc = JsonValue::parse(text)?;
@@ -188,6 +194,7 @@ impl Scenario {
                 scenario.steps = steps;
             }
         }
+        scenario.read_story_settings(&mut object)?;
         object.finish()?;
         Ok(scenario)
     }
@@ -286,9 +293,11 @@ impl Scenario {
         if !self.acts.is_empty() {
             o.raw("acts", &list(self.acts.iter().map(|a| planned_action_json(a, &names)).collect()));
         }
-        if !self.steps.is_empty() {
-            o.raw("steps", &list(self.steps.iter().map(Step::json).collect()));
+        let steps = self.own_steps();
+        if !steps.is_empty() {
+            o.raw("steps", &list(steps.iter().map(Step::json).collect()));
         }
+        self.write_story_settings(&mut o);
         o.raw("until_ms", &millis_text(self.until_us)).end()
     }
 

@@ -1,13 +1,18 @@
 //! The steps of a scenario: the events that its figure must contain and at which its presentation stops.
 
 use crate::Scenario;
-use lightcone_base::json::{InputError, JsonObject, JsonValue};
+use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text};
+use lightcone_spec::TIME_US_MAX;
 
 /// Maximum number of steps in a scenario.
 const STEPS_MAX: usize = 200;
 /// Maximum length of a step's event and sentence, in characters. The sentence has to fit on a slide.
 const LINE_CHARS_MAX: usize = 500;
 const NOTES_CHARS_MAX: usize = 10_000;
+
+/// A [`Scenario`] cannot gain fields, so it keeps these two keys of the file among its steps, under these event names.
+const SUBTITLE: &str = "subtitle";
+const AUTOMATIC_FROM: &str = "automatic_steps_from_ms";
 
 /// An event and its meaning. Steps never affect the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,6 +47,10 @@ impl Step {
         };
         object.finish()?;
         Ok(step)
+    }
+
+    fn is_setting(&self) -> bool {
+        self.event == SUBTITLE || self.event == AUTOMATIC_FROM
     }
 
     pub(crate) fn json(&self) -> String {
@@ -81,12 +90,72 @@ pub(crate) fn read(doc: &JsonValue<'_>) -> Result<Vec<Step>, InputError> {
 impl Scenario {
     /// The scenario's own steps, or else those of the built-in scenario that it equals.
     pub fn effective_steps(&self) -> Vec<Step> {
-        if self.steps.is_empty() { self.builtin_steps().unwrap_or_default() } else { self.steps.clone() }
+        let own = self.own_steps();
+        if own.is_empty() { self.builtin_steps().unwrap_or_default() } else { own }
+    }
+
+    /// The steps that the scenario's file lists.
+    pub fn own_steps(&self) -> Vec<Step> {
+        self.steps.iter().filter(|step| !step.is_setting()).cloned().collect()
+    }
+
+    /// Replaces [`Scenario::own_steps`], and keeps the subtitle.
+    pub fn set_own_steps(&mut self, steps: Vec<Step>) {
+        self.steps.retain(Step::is_setting);
+        self.steps.splice(..0, steps);
+    }
+
+    /// The text that replaces the run's closing sentence.
+    pub fn subtitle(&self) -> Option<&str> {
+        self.story_setting(SUBTITLE)
+    }
+
+    pub fn set_subtitle(&mut self, subtitle: Option<String>) {
+        self.set_story_setting(SUBTITLE, subtitle);
+    }
+
+    /// The time from which automatic steps are added to the scenario's own, because a user has acted there.
+    pub fn automatic_steps_from_us(&self) -> Option<u64> {
+        self.story_setting(AUTOMATIC_FROM)?.parse().ok()
+    }
+
+    pub fn set_automatic_steps_from_us(&mut self, from_us: Option<u64>) {
+        self.set_story_setting(AUTOMATIC_FROM, from_us.map(|us| us.to_string()));
+    }
+
+    fn story_setting(&self, key: &str) -> Option<&str> {
+        self.steps.iter().find(|step| step.event == key).map(|step| step.says.as_str())
+    }
+
+    fn set_story_setting(&mut self, key: &str, value: Option<String>) {
+        self.steps.retain(|step| step.event != key);
+        // Equal scenarios need them in one order.
+        let position = self.steps.len() - usize::from(self.subtitle().is_some());
+        let setting = value.map(|says| Step { event: key.into(), says, notes: String::new(), figure: false });
+        self.steps.splice(position..position, setting);
+    }
+
+    pub(crate) fn read_story_settings(&mut self, object: &mut ObjectReader<'_>) -> Result<(), InputError> {
+        let from_us = object.take(AUTOMATIC_FROM).map(|doc| doc.millis(0, TIME_US_MAX));
+        self.set_automatic_steps_from_us(from_us.transpose()?);
+        self.set_subtitle(object.take(SUBTITLE).map(|doc| read_nonempty_line(&doc)).transpose()?);
+        Ok(())
+    }
+
+    pub(crate) fn write_story_settings(&self, object: &mut JsonObject) {
+        if let Some(from_us) = self.automatic_steps_from_us() {
+            object.raw(AUTOMATIC_FROM, &millis_text(from_us));
+        }
+        if let Some(subtitle) = self.subtitle() {
+            object.text(SUBTITLE, subtitle);
+        }
     }
 
     /// The file that a user saves. It includes a built-in scenario's steps, so that they can be edited.
     pub fn to_editable_json(&self) -> String {
-        Scenario { steps: self.effective_steps(), ..self.clone() }.to_json()
+        let mut editable = self.clone();
+        editable.set_own_steps(self.effective_steps());
+        editable.to_json()
     }
 
     pub(crate) fn builtin_steps(&self) -> Option<Vec<Step>> {

@@ -1,8 +1,9 @@
 //! Passes a run's records to its lab, which says how to draw them.
 
 use super::Run;
+use lightcone_protocol::TrackHint;
 use lightcone_protocol::erased::{DynHints, HintedRecord};
-use lightcone_trace::hints::{Hint, RunHints};
+use lightcone_trace::hints::{Hint, LaneGroup, RunHints};
 use std::fmt;
 
 /// What a lab remembers of the records that it has given hints for.
@@ -24,5 +25,15 @@ impl Run {
     /// Adds a record's hints to `hints`. A source must see every record once, in order.
     pub fn collect_hints(&self, source: &mut HintSource, record: HintedRecord, hints: &mut Vec<Hint>) {
         self.store.machine.collect_hints(&mut *source.0, self.store.records(), record, hints);
+    }
+
+    /// Adds a record's hints about tracks. Call it after [`Run::collect_hints`].
+    pub fn collect_track_hints(&self, source: &mut HintSource, record: HintedRecord, hints: &mut Vec<TrackHint>) {
+        self.store.machine.collect_track_hints(&mut *source.0, self.store.records(), record, hints);
+    }
+
+    /// See [`DiagramHints::overview_group`](lightcone_protocol::DiagramHints::overview_group).
+    pub fn overview_group(&self) -> Option<LaneGroup> {
+        self.store.machine.overview_group()
     }
 }

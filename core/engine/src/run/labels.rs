@@ -78,7 +78,8 @@ impl Run {
             Some(event.cause).filter(|&cause_id| cause_id != NONE).filter(is_same_node)
         };
         let input_reason = |event: RecordId| reason(input_of(event)?);
-        let local_reason = reason(id).or_else(|| input_reason(id));
+        let action_reason = || Some((id, crate::story::explain_action(self, id)?, ""));
+        let local_reason = reason(id).or_else(|| input_reason(id)).or_else(action_reason);
         let sender_reason = cause.filter(|_| record.kind == RecordKind::Receive).and_then(|send| match reason(send) {
             // The explanation of a send is generic and adds nothing to the receiver's.
             Some(send_reason) => Some(send_reason).filter(|_| local_reason.is_none()),

@@ -4,6 +4,7 @@
 
 mod cases;
 mod failing_runs;
+pub mod stories;
 
 pub use cases::{exceeds_full_suite, sampled_cases, scaled_cases};
 pub use failing_runs::{Bug, FailingRuns};

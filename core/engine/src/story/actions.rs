@@ -1,0 +1,276 @@
+//! Words for what is the same in every lab: faults, repairs, changes of the network, refusals and violations.
+
+use super::StepWriter;
+use crate::Run;
+use lightcone_base::format::{capitalised, identifier_to_words, shorten};
+use lightcone_base::json::millis_text;
+use lightcone_protocol::episodes::{EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and};
+use lightcone_spec::{Delay, LinkChange};
+use lightcone_trace::{
+    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, RecordId, RecordKind,
+    drop_reason,
+};
+
+/// Quoted labels are cut to this length.
+const LABEL_CHARS_MAX: usize = 60;
+/// More simultaneous changes of links or timers than this are only counted.
+const SETTINGS_TOLD_MAX: usize = 3;
+
+impl StepWriter<'_> {
+    pub(super) fn name(&self, node: NodeId) -> &str {
+        &self.run.names()[usize::from(node)]
+    }
+
+    pub(super) fn names(&self, nodes: &[NodeId]) -> String {
+        join_with_and(nodes.iter().map(|&node| self.name(node)))
+    }
+
+    /// Actions of one instant, and what came of them.
+    pub(super) fn describe_actions(&self, actions: &[EpisodeId], has_sequel: bool) -> Wording {
+        let records: Vec<RecordId> = actions.iter().map(|&action| self.log.episode(action).first).collect();
+        let parts: Vec<Wording> =
+            records.chunk_by(|a, b| self.are_alike(*a, *b)).map(|alike| self.describe_alike(alike)).collect();
+        let (action, last) = (actions[actions.len() - 1], records[records.len() - 1]);
+        let is_accepted = !matches!(self.run.trace().record(last).kind, RecordKind::Refused | RecordKind::Violation);
+        let effect = is_accepted.then(|| self.ask(NarratorQuery::Effect { action, has_sequel })).flatten();
+        let effect = effect.map(|wording| wording.text).or_else(|| self.default_effect(last).filter(|_| !has_sequel));
+        let texts = parts.iter().map(|part| part.text.as_str()).chain(effect.as_deref());
+        Wording::new(&parts[0].heading, texts.collect::<Vec<_>>().join(" ").trim_end())
+    }
+
+    fn accepted_action(&self, id: RecordId) -> Option<&Action> {
+        self.run.action_of(id).filter(|_| self.run.trace().record(id).kind != RecordKind::Refused)
+    }
+
+    fn are_alike(&self, a: RecordId, b: RecordId) -> bool {
+        match (self.accepted_action(a), self.accepted_action(b)) {
+            (Some(Action::Link { change: a, .. }), Some(Action::Link { change: b, .. })) => a == b,
+            (Some(Action::Timer { .. }), Some(Action::Timer { .. })) => true,
+            _ => false,
+        }
+    }
+
+    fn describe_alike(&self, records: &[RecordId]) -> Wording {
+        let count = |plural: &str| capitalised(&count_in_words(records.len(), "", plural));
+        let text = match self.accepted_action(records[0]).filter(|_| records.len() > SETTINGS_TOLD_MAX) {
+            Some(Action::Link { change, .. }) => format!("{} change: {}.", count("links"), describe_settings(change)),
+            Some(_) => format!("{} are rescheduled.", count("timers")),
+            None => records.iter().map(|&id| self.describe_record(id).1).collect::<Vec<_>>().join(" "),
+        };
+        Wording::new(self.describe_record(records[0]).0, text)
+    }
+
+    /// The heading and the sentence for the record of an action or a violation.
+    fn describe_record(&self, id: RecordId) -> (&'static str, String) {
+        let (run, record) = (self.run, self.run.trace().record(id));
+        let name = || self.name(record.node);
+        match (record.kind, run.store.detail(record)) {
+            (RecordKind::Crash, _) if run.source_line(id).is_some() => {
+                ("Exception", format!("{} fails with “{}”.", name(), shorten(&run.label(id), LABEL_CHARS_MAX)))
+            }
+            (RecordKind::Crash, _) => ("Crash", format!("{} crashes.", name())),
+            (RecordKind::Restart, _) => ("Restart", format!("{} restarts.", name())),
+            (RecordKind::Pause, _) => ("Pause", format!("{} is paused.", name())),
+            (RecordKind::Resume, _) => ("Resume", format!("{} resumes.", name())),
+            (RecordKind::Timeout, _) => {
+                let timer = identifier_to_words(run.timer_of(record).unwrap_or_default());
+                ("Timer", format!("{}'s {timer} timer fires early.", name()))
+            }
+            (_, Some(Detail::Violation(violation))) => {
+                let rule = run.scenario().lab.spec().plain_name(violation.rule);
+                ("Violation", format!("The rule “{rule}” is violated. {}", violation.explain))
+            }
+            (_, Some(Detail::Refused(refusal))) => {
+                ("Refused", format!("{} is refused: {}.", self.name_action(&refusal.act), refusal.reason))
+            }
+            (_, Some(Detail::Act(action))) => self.describe_action(action),
+            _ => ("Loss", format!("The network drops {}.", self.name_message(record.message))),
+        }
+    }
+
+    fn name_action(&self, action: &Action) -> String {
+        let (noun, label) = match action {
+            Action::Request(request) => {
+                (format!("{}'s request", self.name(request.node)), request.plain_label(self.run.names()))
+            }
+            _ => ("The action".into(), action.label(self.run.names())),
+        };
+        format!("{noun} “{}”", shorten(&label, LABEL_CHARS_MAX))
+    }
+
+    fn describe_action(&self, action: &Action) -> (&'static str, String) {
+        match action {
+            Action::Partition(groups) => {
+                ("Partition", self.describe_partition(&FaultState::sides_of(groups, self.run.names().len()), ""))
+            }
+            Action::Heal => ("Heal", "The partition heals.".into()),
+            Action::Settle => ("Repair", "All faults end.".into()),
+            Action::Network(change) => ("Network", format!("The network changes: {}.", describe_settings(change))),
+            Action::Link { from, to, change } => {
+                let (from, to) = (self.name(*from), self.name(*to));
+                ("Link", format!("The link from {from} to {to} changes: {}.", describe_settings(change)))
+            }
+            Action::Message { which, surgery: MessageChange::DeliverIn(us) } => {
+                let message = self.name_message(self.find_message(*which));
+                ("Delay", format!("The network now takes another {} ms to deliver {message}.", millis_text(*us)))
+            }
+            Action::Message { which, .. } => {
+                ("Duplicate", format!("The network duplicates {}.", self.name_message(self.find_message(*which))))
+            }
+            Action::Timer { node, timer, due_in_us } => {
+                let (name, timer) = (self.name(*node), identifier_to_words(timer));
+                ("Timer", format!("{name}'s {timer} timer is set to expire in {} ms.", millis_text(*due_in_us)))
+            }
+            Action::Workload(load) => {
+                let (requests, name) =
+                    (count_in_words(load.count as usize, "request", "requests"), load.operation.name);
+                ("Load", format!("A load of {requests} starts: “{name}” every {} ms.", millis_text(load.every_us)))
+            }
+            // Of the other actions, only a request to a paused process has an `act` record.
+            _ => ("Request waits", format!("{} has to wait until it resumes.", self.name_action(action))),
+        }
+    }
+
+    /// `adverb` is empty or ends with a space.
+    pub(super) fn describe_partition(&self, sides: &[Vec<NodeId>], adverb: &str) -> String {
+        match sides {
+            [] | [_] => "A partition leaves all processes on one side.".into(),
+            [smaller, _] => {
+                let verb = if smaller.len() == 1 { "is" } else { "are" };
+                format!("{} {verb} {adverb}cut off from the others.", self.names(smaller))
+            }
+            _ => {
+                let names: Vec<String> = sides.iter().map(|side| self.names(side)).collect();
+                format!(
+                    "The network is {adverb}split into {}: {}.",
+                    count_in_words(sides.len(), "", "parts"),
+                    names.join("; ")
+                )
+            }
+        }
+    }
+
+    fn find_message(&self, selector: MessageSelector) -> MessageId {
+        match selector {
+            MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
+            MessageSelector::OnLink { from, to, n } => {
+                let mut messages = self.run.trace().messages.iter_from(0);
+                messages.position(|m| (m.from, m.to, m.n) == (from, to, n)).map_or(NONE, |id| id as MessageId)
+            }
+        }
+    }
+
+    fn name_message(&self, id: MessageId) -> String {
+        if id == NONE {
+            return "an acknowledgement".into();
+        }
+        let label = || format!("“{}”", shorten(&self.run.message_label(id), LABEL_CHARS_MAX));
+        let noun = self.ask(NarratorQuery::MessageName(id)).map_or_else(label, |wording| wording.text);
+        let message = self.run.trace().message(id);
+        format!("{noun} from {} to {}", self.name(message.from), self.name(message.to))
+    }
+
+    fn default_effect(&self, id: RecordId) -> Option<String> {
+        let effect = match self.run.trace().record(id).kind {
+            RecordKind::Crash => "Any message that reaches it now is lost.",
+            RecordKind::Restart => "It remembers only what is on its disk.",
+            RecordKind::Pause => "Its messages and timers have to wait.",
+            RecordKind::Resume => "It handles messages again.",
+            RecordKind::Partition => "No message gets across.",
+            RecordKind::Heal => "Messages get across again.",
+            _ => return None,
+        };
+        Some(effect.into())
+    }
+
+    pub(super) fn describe_other_request(&self, episode: EpisodeId) -> Wording {
+        let episode = self.log.episode(episode);
+        let Some(action @ Action::Request(request)) = self.run.action_of(episode.first) else {
+            return Wording::default();
+        };
+        let result = if episode.deciding == episode.first {
+            "has no reply".into()
+        } else {
+            format!("returns “{}”", shorten(&self.run.label(episode.deciding), LABEL_CHARS_MAX))
+        };
+        Wording::new(
+            capitalised(&identifier_to_words(request.operation.name)),
+            format!("{} {result}.", self.name_action(action)),
+        )
+    }
+}
+
+fn describe_settings(change: &LinkChange) -> String {
+    let share = |ppm: u32, participle: &str| match ppm {
+        0 => format!("no message is {participle} at random"),
+        // A thousandth of a percent is ten parts per million.
+        _ => format!("{}% of messages are {participle}", millis_text(u64::from(ppm).div_ceil(10))),
+    };
+    let delay = |delay: Delay| match delay {
+        Delay::Constant(us) => format!("messages take {} ms", millis_text(us)),
+        Delay::Uniform { min_us, max_us } => {
+            format!("messages take {} to {} ms", millis_text(min_us), millis_text(max_us))
+        }
+        Delay::Exponential { mean_us, .. } => format!("messages take {} ms on average", millis_text(mean_us)),
+    };
+    let clauses = [
+        change.reset.then(|| "the network's settings apply again".into()),
+        change
+            .blocked
+            .map(|is_blocked| if is_blocked { "all messages are blocked" } else { "messages pass again" }.into()),
+        change.delay.map(delay),
+        change.loss_ppm.map(|ppm| share(ppm, "lost")),
+        change.duplicate_ppm.map(|ppm| share(ppm, "duplicated")),
+        change
+            .fifo
+            .map(|is_fifo| if is_fifo { "messages stay in order" } else { "messages may overtake each other" }.into()),
+    ];
+    let text = join_with_and(clauses.into_iter().flatten());
+    if text.is_empty() { "all settings keep their values".into() } else { text }
+}
+
+/// What a fault, a repair or a loss means for the processes. `None` for other records.
+pub(crate) fn explain_action(run: &Run, id: RecordId) -> Option<String> {
+    let record = run.trace().record(id);
+    let text = match (record.kind, run.action_of(id)) {
+        (RecordKind::Crash, _) => {
+            "A process that crashes loses its memory and its timers, but keeps its disk. \
+             Messages that reach it while it is down are lost."
+        }
+        (RecordKind::Restart, _) => {
+            "A process restarts from what it wrote to its disk. \
+             It can learn what it has missed only from messages."
+        }
+        (RecordKind::Pause, _) => {
+            "A paused process keeps its memory, but its messages and timers wait. \
+             The others cannot tell this from a crash."
+        }
+        (RecordKind::Resume, _) => {
+            "The process continues where it stopped, and handles what has arrived meanwhile. \
+             What it believes may be out of date."
+        }
+        (RecordKind::Partition, _) => {
+            "A partition loses every message between its sides. To each side, the others seem to have crashed."
+        }
+        (RecordKind::Heal, _) => {
+            "Messages pass between all processes again. \
+             Those that the partition lost arrive only if they are sent again."
+        }
+        (RecordKind::Refused, _) => "The action was not possible at this moment, so it changes nothing.",
+        (RecordKind::Drop, _) => match drop_reason(record) {
+            DropReason::Loss => "The link loses a share of its messages at random. The sender is not told.",
+            DropReason::Partition => "A partition or a blocked link stops this message. The sender is not told.",
+            DropReason::Crashed => "The receiver is down, so the message is lost. The sender is not told.",
+            DropReason::Act => "An action drops this message. The sender is not told.",
+        },
+        (_, Some(Action::Network(change) | Action::Link { change, .. })) => {
+            return Some(format!("From now on, {}. No process is told.", describe_settings(change)));
+        }
+        (_, Some(Action::Message { .. })) => {
+            "A network may delay, reorder or duplicate any message. The sender is not told."
+        }
+        (_, Some(Action::Settle)) => "Liveness can be checked only once all faults have ended.",
+        _ => return None,
+    };
+    Some(text.into())
+}

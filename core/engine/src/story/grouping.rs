@@ -1,0 +1,152 @@
+//! Decides which episodes share a step. None is left out, and no decision depends on a later action.
+
+use crate::Run;
+use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
+use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
+
+/// After this many requests without another action between them, a user's requests are folded like generated load.
+const REQUESTS_TOLD_SINGLY: usize = 24;
+/// A repetition of at least this many episodes has its last one told singly, to show how it ends.
+const REPETITION_WITH_ENDING_MIN: usize = 5;
+
+pub(super) struct StepGroup {
+    pub(super) episodes: Vec<EpisodeId>,
+    pub(super) is_folded: bool,
+}
+
+/// The entry for a kind in a short list.
+fn entry<'a, T: Default>(list: &'a mut Vec<(&'static EpisodeKind, T)>, kind: &'static EpisodeKind) -> &'a mut T {
+    let position = list.iter().position(|(known, _)| std::ptr::eq(*known, kind) || *known == kind);
+    let position = position.unwrap_or_else(|| {
+        list.push((kind, T::default()));
+        list.len() - 1
+    });
+    &mut list[position].1
+}
+
+/// The episodes of each kind, with the kinds in order of first appearance.
+pub(super) fn by_kind<'a>(log: &EpisodeLog, episodes: impl IntoIterator<Item = &'a EpisodeId>) -> Vec<Vec<EpisodeId>> {
+    let mut kinds: Vec<(_, Vec<EpisodeId>)> = Vec::new();
+    for &episode in episodes {
+        entry(&mut kinds, log.episode(episode).kind).push(episode);
+    }
+    kinds.into_iter().map(|(_, similar)| similar).collect()
+}
+
+pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
+    let told = (0..).zip(log.episodes()).filter(|(_, episode)| !episode.is_trivial || episode.request.is_some());
+    let mut order: Vec<(RecordId, EpisodeId)> = told.map(|(id, episode)| (episode.first, id)).collect();
+    order.sort_unstable();
+    let mut grouper = Grouper {
+        run,
+        log,
+        request_times_us: request_times_us(run),
+        groups: Vec::new(),
+        counts: Vec::new(),
+        request_count: 0,
+    };
+    for (_, episode) in order {
+        grouper.add(episode);
+    }
+    grouper.end_repetition();
+    for group in &mut grouper.groups {
+        group.is_folded &= group.episodes.len() > 1;
+    }
+    grouper.groups
+}
+
+/// The sorted times of the user's requests. `None` if the run has no others.
+fn request_times_us(run: &Run) -> Option<Vec<u64>> {
+    let (actions, trace) = (&run.scenario().acts, run.trace());
+    actions.iter().find(|planned| matches!(planned.act, Action::Workload(_)))?;
+    let requests = actions.iter().filter(|planned| matches!(planned.act, Action::Request(_)));
+    let time = |when| match when {
+        ActionTime::At(us) => Some(us),
+        ActionTime::After(id) => (id < trace.len()).then(|| trace.record(id).at_us),
+    };
+    let mut times: Vec<u64> = requests.filter_map(|planned| time(planned.when)).collect();
+    times.sort_unstable();
+    Some(times)
+}
+
+struct Grouper<'a> {
+    run: &'a Run,
+    log: &'a EpisodeLog,
+    request_times_us: Option<Vec<u64>>,
+    groups: Vec<StepGroup>,
+    /// The episodes of each kind since the user's last action.
+    counts: Vec<(&'static EpisodeKind, usize)>,
+    /// The user's requests since any other action.
+    request_count: usize,
+}
+
+impl Grouper<'_> {
+    fn add(&mut self, id: EpisodeId) {
+        let episode = self.log.episode(id);
+        let is_users_request = self.is_users_request(episode);
+        let is_intervention = self.is_intervention(episode);
+        self.request_count = if is_intervention { 0 } else { self.request_count + usize::from(is_users_request) };
+        let is_action = is_intervention || is_users_request && self.request_count <= REQUESTS_TOLD_SINGLY;
+        if is_action {
+            self.end_repetition();
+            self.counts.clear();
+        }
+        let count = entry(&mut self.counts, episode.kind);
+        *count += 1;
+        let is_repeated = !is_action && *count > episode.kind.told_singly;
+        let continues = self.groups.last().is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
+        match self.groups.last_mut() {
+            Some(group) if continues => group.episodes.push(id),
+            _ => self.groups.push(StepGroup { episodes: vec![id], is_folded: is_repeated }),
+        }
+    }
+
+    fn continues(&self, group: &StepGroup, episode: &Episode, is_repeated: bool, is_action: bool) -> bool {
+        let previous = self.log.episode(group.episodes[group.episodes.len() - 1]);
+        if previous.first == episode.first {
+            return true;
+        }
+        if group.is_folded || is_repeated {
+            return group.is_folded && is_repeated;
+        }
+        let [before, now] = [previous, episode].map(|episode| self.run.trace().record(episode.first));
+        let is_simultaneous = is_action
+            && before.at_us == now.at_us
+            && self.is_intervention(previous)
+            && self.is_intervention(episode)
+            && (before.kind == RecordKind::Violation) == (now.kind == RecordKind::Violation);
+        is_simultaneous || episode.joined_to.is_some_and(|cause| group.episodes.contains(&cause))
+    }
+
+    /// The record of an episode's request, which may have been refused or be waiting at a paused process.
+    fn request_of(&self, episode: &Episode) -> Option<RecordId> {
+        let is_request = |id: &RecordId| matches!(self.run.action_of(*id), Some(Action::Request(_)));
+        episode.request.or_else(|| Some(episode.first).filter(is_request))
+    }
+
+    fn is_intervention(&self, episode: &Episode) -> bool {
+        *episode.kind == EpisodeKind::ACTION && self.request_of(episode).is_none()
+    }
+
+    fn is_users_request(&self, episode: &Episode) -> bool {
+        self.request_of(episode).is_some_and(|request| {
+            let at_us = self.run.trace().record(request).at_us;
+            self.request_times_us.as_ref().is_none_or(|times| times.binary_search(&at_us).is_ok())
+        })
+    }
+
+    fn end_repetition(&mut self) {
+        let Some(mut group) = self.groups.pop() else { return };
+        let has_ending = group.is_folded
+            && group.episodes.len() >= REPETITION_WITH_ENDING_MIN
+            && group.episodes.last_chunk().is_some_and(|&[previous, last]| {
+                let last = self.log.episode(last);
+                last.kind.told_singly > 1
+                    && !self.is_users_request(last)
+                    && last.first > self.log.episode(previous).first
+            });
+        let ending = group.episodes.pop_if(|_| has_ending);
+        self.groups.push(group);
+        self.groups.extend(ending.map(|last| StepGroup { episodes: vec![last], is_folded: false }));
+    }
+}

@@ -1,0 +1,101 @@
+//! The title and the closing sentence of a run.
+
+use super::{StepWriter, Story, StoryStep, grouping};
+use lightcone_base::format::{capitalised, with_thousands};
+use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, NarratorQuery, count_in_words, join_with_and};
+use lightcone_trace::frame::Status;
+use lightcone_trace::{Action, MessageChange, NodeId, RecordId, RecordKind};
+
+/// A title names at most this many kinds of faults and episodes.
+const TOPICS_MAX: usize = 3;
+
+/// "a crash", "an election", "two crashes".
+fn with_article(count: usize, singular: &str, plural: &str) -> String {
+    match count {
+        1 if singular.starts_with(['a', 'e', 'i', 'o', 'u']) => format!("an {singular}"),
+        1 => format!("a {singular}"),
+        _ => count_in_words(count, singular, plural),
+    }
+}
+
+impl StepWriter<'_> {
+    pub(super) fn title(&self, steps: &[StoryStep]) -> String {
+        let scenario = self.run.scenario();
+        let needs_title =
+            if scenario.title.is_empty() { !scenario.acts.is_empty() } else { scenario.has_outdated_title() };
+        if !needs_title {
+            return scenario.name().into();
+        }
+        let mut kinds = grouping::by_kind(self.log, steps.iter().flat_map(|step| &step.episodes));
+        let kind_of = |similar: &Vec<EpisodeId>| self.log.episode(similar[0]).kind;
+        kinds.retain(|similar| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind_of(similar)));
+        let topic =
+            |similar: &Vec<EpisodeId>| with_article(similar.len(), kind_of(similar).singular, kind_of(similar).plural);
+        let mut topics = self.fault_topics();
+        topics.extend(kinds.iter().filter(|similar| kind_of(similar).is_headline).map(topic));
+        if topics.is_empty() {
+            topics.extend(kinds.iter().map(topic));
+        }
+        if topics.len() > TOPICS_MAX {
+            topics.splice(TOPICS_MAX.., ["more".into()]);
+        }
+        if topics.is_empty() { scenario.lab.spec().title.into() } else { capitalised(&join_with_and(topics)) }
+    }
+
+    fn action_records(&self) -> impl Iterator<Item = RecordId> {
+        self.log.episodes().iter().filter(|episode| *episode.kind == EpisodeKind::ACTION).map(|episode| episode.first)
+    }
+
+    fn fault_topics(&self) -> Vec<String> {
+        let mut counts: Vec<([&str; 2], usize)> = Vec::new();
+        for id in self.action_records() {
+            let nouns = match (self.run.trace().record(id).kind, self.run.action_of(id)) {
+                (RecordKind::Crash, _) => ["crash", "crashes"],
+                (RecordKind::Pause, _) => ["pause", "pauses"],
+                (RecordKind::Partition, _) => ["partition", "partitions"],
+                (RecordKind::Drop, _) => ["dropped message", "dropped messages"],
+                (RecordKind::Violation, _) => ["violated rule", "violated rules"],
+                (RecordKind::Act, Some(Action::Message { surgery: MessageChange::Duplicate, .. })) => {
+                    ["duplicate", "duplicates"]
+                }
+                (RecordKind::Act, Some(Action::Message { .. })) => ["rescheduled message", "rescheduled messages"],
+                _ => continue,
+            };
+            match counts.iter_mut().find(|(known, _)| *known == nouns) {
+                Some((_, count)) => *count += 1,
+                None => counts.push((nouns, 1)),
+            }
+        }
+        counts.into_iter().map(|([singular, plural], count)| with_article(count, singular, plural)).collect()
+    }
+
+    pub(super) fn outcome(&self) -> String {
+        let (run, faults) = (self.run, self.log.faults());
+        if let Some(subtitle) = run.scenario().subtitle() {
+            return subtitle.into();
+        }
+        if self.log.record_count() >= Story::RECORDS_MAX {
+            return format!("The steps cover only the first {} events.", with_thousands(Story::RECORDS_MAX.into()));
+        }
+        let mut sentences: Vec<String> =
+            self.ask(NarratorQuery::Outcome).map(|wording| wording.text).into_iter().collect();
+        for (status, word) in [(Status::Crashed, "down"), (Status::Paused, "paused")] {
+            let nodes: Vec<NodeId> =
+                (0..run.names().len() as NodeId).filter(|&node| faults.status(node) == status).collect();
+            let verb = if nodes.len() == 1 { "is" } else { "are" };
+            sentences.extend((!nodes.is_empty()).then(|| format!("{} {verb} still {word}.", self.names(&nodes))));
+        }
+        if faults.sides().len() > 1 {
+            sentences.push(self.describe_partition(faults.sides(), "still "));
+        }
+        let violations = self.action_records().filter_map(|id| run.store.violation(run.trace().record(id)));
+        let rules: Vec<String> =
+            violations.map(|found| format!("“{}”", run.scenario().lab.spec().plain_name(found.rule))).collect();
+        match &rules[..] {
+            [] => {}
+            [rule] => sentences.push(format!("The rule {rule} was violated.")),
+            _ => sentences.push(format!("The rules {} were violated.", join_with_and(rules))),
+        }
+        sentences.join(" ").trim().into()
+    }
+}

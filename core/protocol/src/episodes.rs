@@ -1,0 +1,89 @@
+//! Episodes: the sets of records that a teacher would describe in one sentence.
+//!
+//! A lab's [`Narrator`] sorts records into an [`EpisodeLog`] and keeps a few facts about each episode. It words them only
+//! on demand, since a long run has far more episodes than steps. Episodes never change a trace.
+
+mod faults;
+mod log;
+mod wording;
+
+pub use faults::FaultState;
+pub use log::{Episode, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Prominence};
+pub use wording::{Wording, count_in_words, join_with_and, loss_reason};
+
+use crate::{CheckContext, Protocol};
+use dyn_clone::DynClone;
+use lightcone_trace::{MessageId, Record, RecordId};
+
+/// Finds a lab's episodes and words them.
+///
+/// The trace in `cx` may continue past the records that were observed. Nothing may depend on that part.
+pub trait Narrator<P: Protocol>: DynClone {
+    /// Called for each record in order, after the log has given it [the episode of its cause](EpisodeLog::add_record).
+    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record, log: &mut EpisodeLog);
+
+    /// The cause and the outcome of an episode that this narrator began. It may be unfinished.
+    fn describe(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog, episode: EpisodeId) -> Wording;
+
+    /// Two or more episodes of one kind that are folded into a step. `None` only counts them.
+    fn describe_repetition(
+        &self,
+        _cx: &CheckContext<'_, P>,
+        _log: &EpisodeLog,
+        _episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        None
+    }
+
+    /// The sentences that follow "S4 crashes.", and say what came of a fault, a repair or another action that is no
+    /// request. If `has_sequel`, episodes that were [joined](EpisodeLog::join) to it are told next.
+    fn describe_effect(
+        &self,
+        _cx: &CheckContext<'_, P>,
+        _log: &EpisodeLog,
+        _action: EpisodeId,
+        _has_sequel: bool,
+    ) -> Option<String> {
+        None
+    }
+
+    /// A message as a noun phrase without sender and receiver, such as "the vote". `None` uses its label.
+    fn name_message(&self, _cx: &CheckContext<'_, P>, _message: MessageId) -> Option<String> {
+        None
+    }
+
+    /// How things stand, including what still waits and for what. The engine adds lasting faults and violations.
+    fn outcome(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog) -> String;
+}
+
+dyn_clone::clone_trait_object!(<P: Protocol> Narrator<P>);
+
+/// One of the texts that a [`Narrator`] writes.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub enum NarratorQuery<'a> {
+    Episode(EpisodeId),
+    Repetition(&'a [EpisodeId]),
+    Effect { action: EpisodeId, has_sequel: bool },
+    MessageName(MessageId),
+    Outcome,
+}
+
+impl NarratorQuery<'_> {
+    pub(crate) fn ask<P: Protocol>(
+        self,
+        narrator: &dyn Narrator<P>,
+        cx: &CheckContext<'_, P>,
+        log: &EpisodeLog,
+    ) -> Option<Wording> {
+        let text = match self {
+            NarratorQuery::Episode(episode) => return Some(narrator.describe(cx, log, episode)),
+            NarratorQuery::Repetition(episodes) => return narrator.describe_repetition(cx, log, episodes),
+            NarratorQuery::Effect { action, has_sequel } => narrator.describe_effect(cx, log, action, has_sequel)?,
+            NarratorQuery::MessageName(message) => narrator.name_message(cx, message)?,
+            NarratorQuery::Outcome => narrator.outcome(cx, log),
+        };
+        Some(Wording::new("", text))
+    }
+}
