@@ -4,17 +4,19 @@ mod histogram;
 pub(crate) mod overview;
 
 use crate::legend::LegendSymbol;
-use crate::scene::{Point, Rect, Scene};
+use crate::scene::{Point, Rect, Scene, Shape};
 use crate::search::{Query, Search};
 use crate::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, LogCut, LogGeometry,
-    RecordFilter, fit_figure,
+    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, KeyEvent, LogCut,
+    LogGeometry, RecordFilter, fit_figure,
 };
 use lightcone_base::ids::{NodeId, RecordId};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_log_import::Execution;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{RecordKind, Trace};
+use std::ops::Range;
 
 #[doc(hidden)]
 impl DiagramIndex {
@@ -171,4 +173,33 @@ pub fn fit_highlights(
         DiagramView { width: length_px as f32, labels: ClockLabels::None, ..DiagramView::summary(run, index, axis) };
     let view = fit_figure(run, index, base, FigureRequest::story(FigureSize::FixedWidth, fixed_range));
     ((view.from, view.to), view.excerpt)
+}
+
+/// Half the width of a tear, and the width and height of its teeth.
+const TEAR_HALF_WIDTH: f32 = 2.5;
+const TOOTH_SIZE: Point = (1.5, 5.0);
+
+/// The two jagged edges of a tear.
+pub fn tear_edges(x: f32, top: f32, bottom: f32) -> [Shape; 2] {
+    [x - TEAR_HALF_WIDTH, x + TEAR_HALF_WIDTH].map(|x| {
+        let corner = |i: u32| {
+            (x + if i.is_multiple_of(2) { -TOOTH_SIZE.0 } else { TOOTH_SIZE.0 }, top + i as f32 * TOOTH_SIZE.1)
+        };
+        Shape::Path { points: (0..=((bottom - top) / TOOTH_SIZE.1) as u32).map(corner).collect(), width: 0.8 }
+    })
+}
+
+/// The steps of the run's [`Story`] that begin among `records`.
+pub fn automatic_steps(run: &Run, _index: &DiagramIndex, records: Range<RecordId>, _existing: usize) -> Vec<KeyEvent> {
+    let story = Story::of(run);
+    let steps = story.steps.iter().filter(|step| records.contains(&step.first));
+    steps
+        .map(|step| KeyEvent { id: step.first, step: KeyEvent::automatic(step.first, &step.text).to_stored(run) })
+        .collect()
+}
+
+/// A step at an event, with a sentence that describes it.
+pub fn step_at(run: &Run, _index: &DiagramIndex, id: RecordId) -> KeyEvent {
+    let sentence = format!("{}.", crate::tooltips::describe_event(run, id).trim_end_matches('.'));
+    KeyEvent { id, step: KeyEvent::automatic(id, &sentence).to_stored(run) }
 }

@@ -4,8 +4,9 @@ mod clocks;
 
 pub(crate) use clocks::Clock;
 
-use crate::index::{Arrow, RecordHints, has_mark, sent_messages};
+use crate::index::{Arrow, RecordHints, SubjectId, arrow_ending_at, has_mark, sent_messages};
 use crate::lanes::Lanes;
+use crate::overview::OverviewPlan;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
@@ -39,6 +40,8 @@ pub(crate) struct Mark {
     pub(crate) note: Option<String>,
     pub(crate) callout: Option<String>,
     pub(crate) column: Option<String>,
+    /// If the mark is a bar: the lanes that took part, ascending, and its colour.
+    pub(crate) bar: Option<(Vec<usize>, Hue)>,
 }
 
 /// A message, a copy of one, or a link-layer frame that has ended.
@@ -84,7 +87,16 @@ impl Content {
             is_dense: false,
             pinned_messages: view.pinned_messages(trace, &pinned),
         };
-        let mut selector = Selector { run, trace, index, view, pinned, content };
+        let plan = view.overview().map(Rc::as_ref);
+        let mut additions = pinned.clone();
+        for &id in content.pinned_messages.iter().filter(|_| plan.is_some()) {
+            let message = trace.message(id);
+            let arrows = index.arrows_between(message.sent_us, message.sent_us).filter(|arrow| arrow.message == id);
+            additions.extend(arrows.map(|arrow| arrow.end).chain([message.send]));
+        }
+        additions.sort_unstable();
+        additions.dedup();
+        let mut selector = Selector { run, trace, index, view, plan, additions, pinned, content };
         selector.select_marks(marks_max);
         if !selector.content.is_dense {
             selector.select_arrows();
@@ -120,6 +132,8 @@ impl Content {
             Some(run.message_kind(id))
         } else if from == to && message.from != message.to {
             Some(WITHIN_GROUP)
+        } else if let Some(plan) = view.overview() {
+            (!plan.shows_message(id)).then_some("")
         } else if view.folded && view.hides_faint && hint.is_some_and(|hint| hint.stroke == Stroke::Faint) {
             bookkeeping.or(Some("minor replies"))
         } else {
@@ -133,7 +147,10 @@ struct Selector<'a> {
     trace: &'a Trace,
     index: &'a DiagramIndex,
     view: &'a DiagramView,
+    plan: Option<&'a OverviewPlan>,
     pinned: Vec<RecordId>,
+    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned messages. Sorted.
+    additions: Vec<RecordId>,
     content: Content,
 }
 
@@ -145,28 +162,51 @@ fn starts_step(kind: RecordKind) -> bool {
 impl Selector<'_> {
     fn select_marks(&mut self, marks_max: usize) {
         let Range { start: mut id, end } = self.content.records;
-        while id < end && !self.content.is_dense {
-            let first = self.trace.record(id);
-            let continues = |record: &Record| {
-                let is_own = record.node == first.node && !starts_step(record.kind);
-                record.at_us == first.at_us && (is_own || record.node == NO_NODE || record.kind == RecordKind::Link)
-            };
-            let next = if first.node == NO_NODE {
-                id + 1
-            } else {
-                (id + 1..end).find(|&next| !continues(self.trace.record(next))).unwrap_or(end)
-            };
-            if !self.is_skipped(id) {
-                self.select_step(id..next);
-            }
+        while let Some(first) = self.next_step(id).filter(|first| *first < end && !self.content.is_dense) {
+            id = (first + 1..end).find(|&next| !self.continues_step(first, next)).unwrap_or(end);
+            self.select_step(first..id);
             self.content.is_dense = self.content.marks.len() > marks_max;
-            id = next;
         }
     }
 
-    fn is_skipped(&self, id: RecordId) -> bool {
-        let excerpt = &self.view.excerpt;
-        !excerpt.skips.is_empty() && excerpt.skip_at(self.index.units(self.view.axis, self.trace, id)).is_some()
+    fn continues_step(&self, first: RecordId, id: RecordId) -> bool {
+        let (first, record) = (self.trace.record(first), self.trace.record(id));
+        let is_own = record.node == first.node && !starts_step(record.kind);
+        first.node != NO_NODE
+            && record.at_us == first.at_us
+            && (is_own || record.node == NO_NODE || record.kind == RecordKind::Link)
+    }
+
+    /// The start of the first step of a process from `from` on that may have a mark.
+    fn next_step(&self, from: RecordId) -> Option<RecordId> {
+        let Some(plan) = self.plan else { return Some(from) };
+        let next_in = |ids: &Vec<RecordId>| ids.get(ids.partition_point(|id| *id < from)).copied();
+        let next = [&plan.records, &self.additions]
+            .into_iter()
+            .filter_map(next_in)
+            .min()
+            .filter(|id| *id < self.trace.len())?;
+        (from..=next).rfind(|&id| id == from || !self.continues_step(id - 1, id))
+    }
+
+    /// Whether an overview leaves a record out.
+    fn is_closed(&self, id: RecordId) -> bool {
+        self.plan.is_some_and(|plan| !plan.shows(id) && self.additions.binary_search(&id).is_err())
+    }
+
+    fn subject(&self, id: RecordId, step: &Range<RecordId>) -> Option<SubjectId> {
+        std::iter::once(id).chain(step.clone()).find_map(|id| self.index.hints.tracks.subject_of(id))
+    }
+
+    /// The bar at a record, unless all who took part share one lane.
+    fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<(Vec<usize>, Hue)> {
+        let (bar, all) = (self.plan?.bars.get(&id)?, &self.content.lanes);
+        let members = bar.members.iter().copied().chain([self.trace.record(id).node]);
+        let mut lanes: Vec<usize> =
+            members.filter_map(|node| Some(all.track_of(all.open(node)?, self.subject(id, step)))).collect();
+        lanes.sort_unstable();
+        lanes.dedup();
+        (lanes.len() > 1).then_some((lanes, bar.hue))
     }
 
     fn is_pinned(&self, id: RecordId) -> bool {
@@ -189,6 +229,7 @@ impl Selector<'_> {
         let is_summary = self.view.folded;
         match record.kind {
             RecordKind::Send => sent_messages(record).fold(false, |any, message| self.shows_message(message) | any),
+            _ if self.is_closed(id) => false,
             RecordKind::Receive => self.shows_message(record.message),
             RecordKind::Link if self.view.hidden.contains(&LINK_LAYER) && !self.is_pinned(id) => {
                 self.note_hidden(if is_summary { "link-layer frames" } else { "" });
@@ -226,15 +267,24 @@ impl Selector<'_> {
             if !has_mark(record.kind) || self.index.excludes(id) {
                 continue;
             }
+            if let Some(bar) = self.bar(id, &step) {
+                let mark = self.new_mark(id, lane, &step);
+                let (kind, hue) = if mark.chip.is_some() { (mark.kind, mark.hue) } else { (RecordKind::Send, bar.1) };
+                self.content.marks.push(Mark { kind, hue, is_faint: false, bar: Some(bar), ..mark });
+                continue;
+            }
             if !self.is_shown(id, record) {
                 unmarked.push(id);
                 continue;
             }
             let may_share = self.view.shares_marks();
+            let track = self.content.lanes.track_of(lane, self.subject(id, &step));
             let new_marks = &mut self.content.marks[first_mark..];
             match new_marks.iter_mut().rfind(|mark| mark.chip.is_none()) {
                 Some(host)
                     if may_share
+                        && host.bar.is_none()
+                        && host.lane == track
                         && record.kind == RecordKind::Send
                         && matches!(host.kind, RecordKind::Receive | RecordKind::Send) =>
                 {
@@ -259,6 +309,16 @@ impl Selector<'_> {
     /// Whether a record that has no mark still needs to be seen.
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
+        if let Some(plan) = self.plan.filter(|_| !self.is_pinned(id)) {
+            let is_in_group =
+                self.content.lanes.of_node(record.node).is_some_and(|lane| self.content.lanes.all[lane].is_group);
+            if !plan.shows(id) || is_in_group && !plan.is_featured(id) {
+                return false;
+            }
+            if plan.is_featured(id) && record.message == NONE {
+                return true;
+            }
+        }
         let has_text = self.hints(id).is_some_and(|hints| hints.callout.is_some() || hints.note.is_some());
         // A request that is answered at once would otherwise leave no trace.
         let is_answered_at_once =
@@ -275,12 +335,13 @@ impl Selector<'_> {
         let Some(lane) = self.content.lanes.open(input.node) else { return };
         let is_timeout = input.kind == RecordKind::Timeout;
         let changes_band = || {
-            let starts = self.index.hints.bands(self.content.lanes.all[lane].band_slot, step);
+            let starts = self.index.hints.lane_bands(&self.content.lanes.all[lane], step);
             starts.last().is_some_and(|start| start.record >= step.start && start.band.is_some())
         };
         let needed = unmarked.iter().copied().find(|&id| self.matters(id));
         // With clocks, a timeout that is drawn at all needs its own mark, because it has its own clock.
         let shows_tick = is_timeout
+            && !self.is_closed(first)
             && self.view.labels != ClockLabels::None
             && (self.is_pinned(first) || has_marks && !self.index.is_routine(first));
         let extra_mark = match input.kind {
@@ -371,7 +432,7 @@ impl Selector<'_> {
             } else {
                 record.kind
             },
-            lane,
+            lane: self.content.lanes.track_of(lane, self.subject(id, step)),
             step: step.clone(),
             shared: Vec::new(),
             hue: chip
@@ -386,6 +447,7 @@ impl Selector<'_> {
             note: hints.note.or(note),
             callout: hints.callout,
             column: hints.column,
+            bar: None,
         }
     }
 
@@ -396,10 +458,20 @@ impl Selector<'_> {
         let to_us = time(Some(self.content.records.end)).map_or(u64::MAX, |us| us.saturating_sub(1));
         let from_us = from_us.min(time(Some(self.content.records.start)).unwrap_or(u64::MAX));
         let (index, frame_hint) = (self.index, Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint()));
-        for &arrow in index.arrows_between(from_us, to_us) {
-            let is_outside = |id: RecordId| !self.content.records.contains(&id) || self.is_skipped(id);
-            let is_cut_off = !self.view.excerpt.skips.is_empty() && is_outside(arrow.origin) && is_outside(arrow.end);
-            if is_cut_off || index.excludes(arrow.origin) || index.excludes(arrow.end) {
+        let arrows: Vec<Arrow> = match self.plan {
+            Some(plan) => {
+                let later = &plan.records[plan.records.partition_point(|id| *id < self.content.records.start)..];
+                let known = later
+                    .iter()
+                    .take_while(|id| **id < self.trace.len())
+                    .chain(self.additions.iter().filter(|id| !plan.shows(**id)));
+                let arrows = known.filter_map(|&id| arrow_ending_at(self.trace, id, self.trace.record(id)));
+                arrows.filter(|(sent_us, _)| *sent_us <= to_us).map(|(_, arrow)| arrow).collect()
+            }
+            None => index.arrows_between(from_us, to_us).copied().collect(),
+        };
+        for arrow in arrows {
+            if index.excludes(arrow.origin) || index.excludes(arrow.end) {
                 continue;
             }
             let is_pinned = self.is_pinned(arrow.end)
@@ -422,7 +494,11 @@ impl Selector<'_> {
             let ends =
                 lanes.of_node(self.trace.record(arrow.origin).node).zip(receiver.and_then(|node| lanes.of_node(node)));
             if let (Some((from, to)), Some(hint)) = (ends, hint) {
-                self.content.arrows.push(Transmission { arrow, lanes: [from, to], hint: Rc::clone(hint) });
+                let track = |(id, lane): (RecordId, usize)| {
+                    self.content.mark_of(id).map_or(lane, |mark| self.content.marks[mark].lane)
+                };
+                let lanes = [(arrow.origin, from), (arrow.end, to)].map(track);
+                self.content.arrows.push(Transmission { arrow, lanes, hint: Rc::clone(hint) });
             }
         }
     }

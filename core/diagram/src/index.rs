@@ -6,12 +6,13 @@ mod hints;
 mod moments;
 mod phases;
 mod routine;
+mod tracks;
 
 use super::{LINK_LAYER, RecordFilter};
 use compressed_axis::CompressedAxis;
 pub use compressed_axis::IdleGap;
 use hints::HintTable;
-pub(crate) use hints::{RecordHints, sent_messages};
+pub(crate) use hints::{BandStart, RecordHints, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
@@ -19,6 +20,7 @@ pub use moments::KeyMoment;
 pub use phases::Phase;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+pub(crate) use tracks::{SubjectId, TrackRow};
 
 /// Intervals per block of `IntervalIndex`.
 const BLOCK_LEN: usize = 256;
@@ -161,7 +163,7 @@ pub(super) fn takes_step(kind: RecordKind) -> bool {
 }
 
 /// The arrow that ends at a record, with its start time in µs.
-fn arrow_ending_at(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)> {
+pub(crate) fn arrow_ending_at(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)> {
     if record.cause == NONE || !matches!(record.kind, RecordKind::Receive | RecordKind::Drop | RecordKind::Link) {
         return None;
     }

@@ -1,11 +1,15 @@
 //! Which lanes a view has, and which processes share one.
 
+use crate::index::{SubjectId, TrackRow};
 use crate::{DiagramIndex, DiagramView, lane_order};
 use lightcone_engine::Run;
+use lightcone_protocol::TrackOwner;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind, Trace};
+use std::ops::Range;
+use std::rc::Rc;
 
-/// The line of one process, or of a group.
+/// The line of one process or group, or one of its tracks.
 #[derive(Clone, Debug)]
 pub(crate) struct Lane {
     /// The process, or the group's first member.
@@ -20,6 +24,9 @@ pub(crate) struct Lane {
     pub(crate) leads_open_group: bool,
     /// Whether the user has collapsed the lane to a thin line.
     pub(crate) is_thin: bool,
+    pub(crate) track: Option<TrackRow>,
+    /// Whether this is a further track of the lane above.
+    pub(crate) is_continuation: bool,
 }
 
 /// The lanes of a view, in display order.
@@ -41,12 +48,14 @@ impl Lanes {
                     || messages.iter().any(|message| message.from == node || message.to == node))
         };
         let mut lanes = Lanes { all: Vec::new(), by_node: vec![None; names.len()] };
+        let tracks = view.scale.as_ref().map_or_else(|| hints.tracks.rows(), |scale| Rc::clone(&scale.tracks));
+        let has_groups = view.folded && (!hints.groups_need_overview || view.overview().is_some());
         for node in index.lane_order(names.len(), &view.order) {
             if lanes.by_node[usize::from(node)].is_some() || view.left_out.contains(&node) && !is_needed(node) {
                 continue;
             }
             let group = hints.run.groups.iter().enumerate().find(|(_, group)| group.members.contains(&node));
-            let group = group.filter(|(_, group)| view.folded && group.members.len() > 1);
+            let group = group.filter(|(_, group)| has_groups && group.members.len() > 1);
             let mut lane = Lane {
                 node,
                 band_slot: usize::from(node),
@@ -55,6 +64,8 @@ impl Lanes {
                 is_group: false,
                 leads_open_group: group.is_some_and(|(_, group)| group.members[0] == node),
                 is_thin: view.collapsed.contains(&node),
+                track: None,
+                is_continuation: false,
             };
             lanes.by_node[usize::from(node)] = Some(lanes.all.len());
             if let Some((number, group)) = group
@@ -66,9 +77,36 @@ impl Lanes {
                 (lane.name, lane.subtitle) = (group.name.into(), format!("{} {}", group.members.len(), group.plural));
                 (lane.band_slot, lane.is_group, lane.leads_open_group) = (names.len() + number, true, false);
             }
-            lanes.all.push(lane);
+            lanes.push_with_tracks(lane, &tracks);
         }
         lanes
+    }
+
+    fn push_with_tracks(&mut self, lane: Lane, tracks: &[TrackRow]) {
+        let (first, owner) =
+            (self.all.len(), if lane.is_group { TrackOwner::Group } else { TrackOwner::Process(lane.node) });
+        for row in tracks.iter().filter(|row| row.owner == owner && !lane.is_thin) {
+            self.all.push(Lane { track: Some(row.clone()), is_continuation: self.all.len() > first, ..lane.clone() });
+        }
+        if self.all.len() == first {
+            self.all.push(lane);
+        }
+    }
+
+    /// The number of lanes, if a lane with tracks counts once.
+    pub(crate) fn count(&self) -> usize {
+        self.all.iter().filter(|lane| !lane.is_continuation).count()
+    }
+
+    /// The positions of all tracks of the lane that starts at a position.
+    pub(crate) fn tracks_from(&self, first: usize) -> Range<usize> {
+        first..first + 1 + self.all[first + 1..].iter().take_while(|lane| lane.is_continuation).count()
+    }
+
+    /// The position of a subject's track in the lane that starts at `first`, or else of the row for all others, or `first`.
+    pub(crate) fn track_of(&self, first: usize, subject: Option<SubjectId>) -> usize {
+        let fits = |row: &TrackRow| row.subject == subject || row.subject.is_none();
+        self.tracks_from(first).find(|&lane| self.all[lane].track.as_ref().is_some_and(fits)).unwrap_or(first)
     }
 
     /// The position of a process's lane; `None` if it is left out, or for the network.
@@ -102,7 +140,9 @@ impl DiagramView {
 
     /// The records that are drawn even if they are bookkeeping: selected ones, steps and violations. Sorted.
     pub(crate) fn pinned_records(&self, trace: &Trace) -> Vec<RecordId> {
-        let steps = self.excerpt.events.iter().map(|event| event.id);
+        // An overview has the numbers of automatic steps above its lanes.
+        let steps = self.excerpt.events.iter().filter(|event| !event.is_automatic() || self.overview().is_none());
+        let steps = steps.map(|event| event.id);
         let marked = [&self.lit, &self.ringed, &self.hits].into_iter().flatten().copied();
         let mut all: Vec<RecordId> = self.chosen.into_iter().flatten().chain(steps).chain(marked).collect();
         all.retain(|&id| id < trace.len());
@@ -114,7 +154,12 @@ impl DiagramView {
     /// The messages that are drawn even if they are bookkeeping: those of `pinned` records, and the evidence.
     pub(crate) fn pinned_messages(&self, trace: &Trace, pinned: &[RecordId]) -> Vec<MessageId> {
         let mut all = self.evidence.clone();
-        for record in pinned.iter().map(|&id| trace.record(id)) {
+        // An automatic step needs only a place for its number, and must not take a group apart.
+        let needs_arrow = |id: &&RecordId| {
+            self.chosen.contains(&Some(**id))
+                || !self.excerpt.events.iter().any(|event| event.id == **id && event.is_automatic())
+        };
+        for record in pinned.iter().filter(needs_arrow).map(|&id| trace.record(id)) {
             let sent = crate::index::sent_messages(record);
             let is_link = record.kind == RecordKind::Link;
             all.extend(if sent.is_empty() && record.message != NONE && !is_link {

@@ -8,12 +8,13 @@ mod history;
 mod lane_names;
 mod log;
 mod messages;
+mod partitions;
 mod projection;
 mod ruler;
+mod sections;
 mod steps;
 mod upcoming;
 
-pub use background::tear_edges;
 pub use history::{HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements};
 pub use log::{
     LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport, lay_out_log,
@@ -25,7 +26,6 @@ use crate::lanes::{Lane, Lanes};
 use crate::legend::add_footer;
 use crate::painter::{BandSpan, MarkSpot, Painter};
 use crate::scene::{ArrowHitbox, EventHitbox, Point, Rect, Scene, ShapeOwner, WrappedRow};
-use crate::selection::with_scale;
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
@@ -36,6 +36,10 @@ use projection::Projection;
 /// The height of the times above the lanes, and their width when time runs downwards.
 const RULER_HEIGHT: f32 = 22.0;
 pub(super) const VERTICAL_RULER_WIDTH: f32 = 76.0;
+/// The further height of an overview's headings.
+const HEADINGS_HEIGHT: f32 = 16.0;
+/// The largest distance between two tracks of a lane.
+const TRACK_SPACING: f32 = 23.0;
 /// Room beyond the outer lanes for step numbers and clocks.
 const LANE_MARGIN: f32 = 38.0;
 const RIGHT_MARGIN: f32 = 10.0;
@@ -58,6 +62,12 @@ pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
     RULER_HEIGHT + 2.0 * LANE_MARGIN + spacing * lanes.saturating_sub(1) as f32
 }
 
+/// Like [`height_for`], with the tracks and headings of a view.
+pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
+    let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
+    height_for(lanes.count(), spacing) + tracks + if view.is_overview() { HEADINGS_HEIGHT } else { 0.0 }
+}
+
 /// The length of the time axis in one row of a view.
 pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
     let length = if view.orientation == Orientation::Down { view.height } else { view.width };
@@ -66,9 +76,6 @@ pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
 
 /// Lays out a view of a run.
 pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
-    if view.scale.is_none() && view.axis == Axis::Story && !view.excerpt.skips.is_empty() {
-        return lay_out(run, index, &with_scale(run, index, view.clone()), frame);
-    }
     let mut scene = lay_out_rows(run, index, view, frame, view.height);
     if view.footer {
         // Only now is it known what the footer says, and so how much of the height it takes.
@@ -113,7 +120,6 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
     scene.note.merge(row.note);
     scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
     scene.clockless += row.clockless;
-    scene.is_torn |= row.is_torn;
     scene.height += row.height;
     for area in [&mut scene.clip, &mut scene.plot].into_iter().flatten() {
         area.h += row.height;
@@ -168,7 +174,8 @@ impl<'a> RowLayout<'a> {
     ) -> RowLayout<'a> {
         let (trace, lanes) = (run.trace(), Lanes::of(run, index, view));
         let is_vertical = view.orientation == Orientation::Down;
-        let (breadth, top) = if is_vertical { (view.width, VERTICAL_RULER_WIDTH) } else { (height, RULER_HEIGHT) };
+        let ruler_height = RULER_HEIGHT + if view.is_overview() { HEADINGS_HEIGHT } else { 0.0 };
+        let (breadth, top) = if is_vertical { (view.width, VERTICAL_RULER_WIDTH) } else { (height, ruler_height) };
         let plot = Rect {
             x: lane_names::names_extent(&lanes, view),
             y: top,
@@ -178,8 +185,10 @@ impl<'a> RowLayout<'a> {
         let is_wrapped = view.rows > 1 && !is_vertical;
         let projection = Projection::new(trace, index, view, plot.x, plot.w, is_wrapped.then_some(row));
         let content = Content::select(run, index, view, projection.records(), marks_max(view));
-        let (lane_ys, lane_spacing) = lane_positions(&lanes, view, &plot);
-        let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, |lane| lane_ys[lane]);
+        let track_spacing = track_spacing(&lanes, plot.h);
+        let (lane_ys, lane_spacing) = lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
+        let middle = |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
+        let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
         let scene = Scene {
             width: view.width,
             height,
@@ -191,7 +200,9 @@ impl<'a> RowLayout<'a> {
             has_pinned_chips: view.axis == Axis::Time,
             ..Scene::default()
         };
-        let painter = Painter::new(scene, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
+        let mut painter = Painter::new(scene, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
+        painter.track_spacing = track_spacing;
+        painter.piles_marks = !view.folded || projection.scale.is_none();
         let focus = view.focus.filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RowLayout {
@@ -214,8 +225,8 @@ impl<'a> RowLayout<'a> {
 
     fn draw(mut self) -> Scene {
         self.draw_ruler();
-        let partitions = self.draw_partitions();
         self.draw_lanes();
+        let partitions = self.draw_partitions();
         self.draw_cursor();
         self.backdrop_len = self.painter.scene.items.len();
         if self.content.is_dense {
@@ -292,13 +303,20 @@ impl<'a> RowLayout<'a> {
     }
 }
 
+/// The distance between the tracks of a lane. `None` if no lane has several.
+fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
+    // Tracks need the height of a letter before lanes get room between them.
+    let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
+    (lanes.count() < lanes.all.len()).then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
+}
+
 /// The position of each lane, and the distance between two open ones.
-fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect) -> (Vec<f32>, f32) {
+fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect, track_spacing: f32) -> (Vec<f32>, f32) {
     let down = usize::from(view.orientation == Orientation::Down);
     let thin = lanes.all.iter().filter(|lane| lane.is_thin).count() as f32;
-    let open = lanes.all.len() as f32 - thin;
+    let open = lanes.count() as f32 - thin;
     let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
-    let room = plot.h - narrow * thin;
+    let room = plot.h - narrow * thin - track_spacing * (lanes.all.len() - lanes.count()) as f32;
     // Each lane is in the middle of its strip. The outer halves of the outer strips need only the margin.
     let even_spacing = room / open.max(1.0);
     let inner = if down == 0 && open > 1.0 && thin == 0.0 {
@@ -310,7 +328,7 @@ fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect) -> (Vec<f32>, 
     let mut at = plot.y + (room - spacing * open) / 2.0;
     let place = |lane: &Lane| {
         let breadth = if lane.is_thin { narrow } else { spacing };
-        at += breadth;
+        at += if lane.is_continuation { track_spacing } else { breadth };
         at - breadth / 2.0
     };
     (lanes.all.iter().map(place).collect(), spacing)

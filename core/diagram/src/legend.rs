@@ -21,7 +21,7 @@ pub enum LegendSymbol {
     Event(RecordKind),
     /// A faint arrow.
     Routine,
-    /// A figure skips events here.
+    /// No diagram has this symbol. It remains for code outside this repository.
     Tear,
     /// No diagram has this symbol: votes are arrows. It remains for code outside this repository.
     #[doc(hidden)]

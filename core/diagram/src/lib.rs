@@ -19,6 +19,7 @@ mod layout;
 pub mod legend;
 pub mod marks;
 mod message_kinds;
+mod overview;
 mod painter;
 mod play_out;
 mod scale;
@@ -33,20 +34,20 @@ pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
 pub use compat::overview::{Overview, lay_out_overview};
-pub use compat::{fit_highlights, key_events_view};
+pub use compat::{automatic_steps, fit_highlights, key_events_view, step_at, tear_edges};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
     HistoryGeometry, HistoryViewport, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport,
-    LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log, ring_upcoming_event, tear_edges,
-    trim_judgements, visible_records,
+    LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log, ring_upcoming_event, trim_judgements,
+    visible_records,
 };
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use play_out::played_out_us;
 pub use scale::AxisScale;
 pub use selection::{
-    DefaultView, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing, Highlights, KeyEvent, RecordFilter,
-    ResolvedSteps, automatic_steps, axis_range, default_view, figure_view, fit_figure, landing_time_us,
-    range_with_margins, step_at,
+    DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing,
+    Highlights, KeyEvent, RecordFilter, ResolvedSteps, axis_range, default_view, figure_view, fit_figure,
+    fit_story_figure, landing_time_us, range_with_margins,
 };
 
 use lightcone_engine::Run;

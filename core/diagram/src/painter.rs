@@ -15,8 +15,10 @@ pub(crate) use marks::{MarkSpot, chip_width};
 use crate::Orientation;
 use crate::font::text_width;
 use crate::label_placer::{LabelPlacer, Size};
+use crate::marks::rounded_rect;
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor, transposed};
 use crate::theme::ColourRole;
+use lightcone_trace::hints::Hue;
 
 /// Font sizes. No text is smaller than the first.
 pub(crate) const SMALL_FONT: f32 = 12.0;
@@ -26,6 +28,7 @@ pub(crate) const NAME_FONT: f32 = 14.0;
 /// The least distance between the centres of two marks, and between two chips.
 pub(crate) const MARK_SPACING: f32 = 12.0;
 pub(crate) const CHIP_GAP: f32 = 3.0;
+pub(crate) const BAR_WIDTH: f32 = 14.0;
 pub(crate) const MARK_RADIUS: f32 = 4.6;
 /// The opacity of a faint arrow and its marks.
 pub(crate) const FAINT_ALPHA: f32 = 0.58;
@@ -69,6 +72,10 @@ pub(crate) struct Painter {
     pub(crate) lane_ys: Vec<f32>,
     /// The distance between two open lanes.
     pub(crate) lane_spacing: f32,
+    /// The distance between two tracks of a lane, if any lane has several.
+    pub(crate) track_spacing: Option<f32>,
+    /// Whether marks that would overlap may leave their lane.
+    pub(crate) piles_marks: bool,
     /// The event or arrow that new shapes belong to.
     pub(crate) owner: Option<ShapeOwner>,
     /// The words in idle bands with their positions, so that the next lane can line up with them.
@@ -78,7 +85,16 @@ pub(crate) struct Painter {
 impl Painter {
     /// Labels stay within `bounds`.
     pub(crate) fn new(scene: Scene, bounds: Rect, lane_ys: Vec<f32>, lane_spacing: f32) -> Painter {
-        Painter { scene, placer: LabelPlacer::new(bounds), lane_ys, lane_spacing, owner: None, idle_words: Vec::new() }
+        Painter {
+            scene,
+            placer: LabelPlacer::new(bounds),
+            lane_ys,
+            lane_spacing,
+            track_spacing: None,
+            piles_marks: true,
+            owner: None,
+            idle_words: Vec::new(),
+        }
     }
 
     pub(crate) fn is_vertical(&self) -> bool {
@@ -91,7 +107,8 @@ impl Painter {
 
     /// Half the thickness of a band.
     pub(crate) fn band_half(&self) -> f32 {
-        (self.lane_spacing * 0.19).clamp(8.0, 12.5).min(self.lane_spacing * 0.42)
+        let single = (self.lane_spacing * 0.19).clamp(8.0, 12.5).min(self.lane_spacing * 0.42);
+        self.track_spacing.map_or(single, |spacing| spacing / 2.0 - 0.75)
     }
 
     /// Scales a limit for one screen to the length of the axis.
@@ -110,6 +127,16 @@ impl Painter {
 
     pub(crate) fn line(&mut self, ends: [Point; 2], width: f32, dash: Option<(f32, f32)>, ink: ColourRole, alpha: f32) {
         self.add(Shape::Line { from: ends[0], to: ends[1], width, dash }, ink, alpha);
+    }
+
+    /// A rounded rectangle with a tint and an outline.
+    pub(crate) fn draw_box(&mut self, rect: Rect, radius: f32, hue: Hue, alpha: f32) {
+        let fill = rounded_rect(rect, radius);
+        self.add(fill.clone(), ColourRole::tint(hue), alpha);
+        if let Shape::Polygon(mut points) = fill {
+            points.push(points[0]);
+            self.add(Shape::Path { points, width: 1.1 }, ColourRole::ink(hue), alpha.sqrt());
+        }
     }
 
     /// The extent of an upright box along and across the time axis.

@@ -1,11 +1,15 @@
 //! The story axis, fitted to a picture: to scale where it can be, and stretched where marks and words need room.
 
+mod items;
 mod spacing;
 
 pub(crate) use spacing::{LabelRoom, Spacing};
 
+use crate::index::TrackRow;
+use crate::overview::OverviewPlan;
 use lightcone_trace::{RecordId, Trace};
 use std::ops::Range;
+use std::rc::Rc;
 
 /// A point on the axis whose position is known.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -22,8 +26,6 @@ pub(crate) struct Silence {
     pub(crate) to_us: u64,
     pub(crate) from_px: f32,
     pub(crate) to_px: f32,
-    /// Whether a figure leaves out what happens here.
-    pub(crate) is_skip: bool,
 }
 
 /// A monotonic map from the story axis to pixels. Zooming and panning only scale and move it, so nothing jumps.
@@ -37,6 +39,9 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
+    /// What the scale has made room for, besides what the view says.
+    pub(crate) overview: Option<Rc<OverviewPlan>>,
+    pub(crate) tracks: Rc<[TrackRow]>,
 }
 
 /// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends it stays level.
@@ -50,6 +55,19 @@ fn interpolate(knots: &[Knot], at: f64, input: fn(&Knot) -> f64, output: fn(&Kno
 }
 
 impl AxisScale {
+    /// The scale of an overview until it is fitted, and on an axis that is linear.
+    pub(crate) fn unfitted(plan: OverviewPlan, tracks: Rc<[TrackRow]>) -> AxisScale {
+        AxisScale {
+            knots: vec![Knot { units: 0.0, us: 0.0, px: 0.0 }, Knot { units: 1.0, us: 1.0, px: 1.0 }],
+            positions: Vec::new(),
+            silences: Vec::new(),
+            records: 0..RecordId::MAX,
+            is_to_scale: true,
+            overview: Some(Rc::new(plan)),
+            tracks,
+        }
+    }
+
     /// The range that the scale covers, in axis units.
     pub fn range(&self) -> (f64, f64) {
         (self.knots[0].units, self.knots[self.knots.len() - 1].units)

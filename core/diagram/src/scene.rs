@@ -197,7 +197,7 @@ pub struct Scene {
     /// Shapes, from the back to the front.
     pub items: Vec<SceneItem>,
     pub events: Vec<EventHitbox>,
-    /// The chips, with their deliveries. A chip is drawn to the right of its event's position.
+    /// The chips with their deliveries, and the bars with their deciding events. A chip is drawn to the right of its event's position.
     pub ballots: Vec<(Rect, RecordId)>,
     /// Whether each chip also has a plain mark at that position, as it does on the time axis.
     pub has_pinned_chips: bool,
@@ -215,7 +215,7 @@ pub struct Scene {
     /// Printed width, if one was requested.
     pub millimetres: Option<f32>,
     pub folds: Vec<GapHitbox>,
-    /// Whether events are left out between two parts of the axis.
+    /// Always false. It remains for code outside this repository.
     pub is_torn: bool,
     /// Visible rounds of messages that have a label to show: (labelled, total).
     pub named: (u32, u32),
@@ -254,7 +254,7 @@ pub struct LabelHitbox {
 /// Where a gap in the axis was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct GapHitbox {
-    /// Start time of the gap. For an imported log, its first step.
+    /// Start time of the gap. For an imported log, its first step. In an overview, the position of a step in the story.
     pub from_us: u64,
     /// The clickable area.
     pub rect: Rect,

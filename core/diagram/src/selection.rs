@@ -1,7 +1,7 @@
 //! Chooses what to show of a run: the default axis, the range of a figure, the relevant records.
 
-mod automatic_steps;
 mod default_view;
+mod detail;
 mod figure;
 mod filter;
 mod framing;
@@ -9,12 +9,11 @@ mod highlights;
 mod steps;
 mod time_range;
 
-pub use automatic_steps::{automatic_steps, step_at};
 pub use default_view::{DefaultView, FIT_TOLERANCE, default_view, landing_time_us, range_with_margins};
-pub use figure::{FigurePreset, FigureRequest, FigureSize, figure_view, fit_figure};
+pub use detail::{DetailLevel, DetailRequest};
+pub use figure::{FigurePreset, FigureRequest, FigureSize, figure_view, fit_figure, fit_story_figure};
 pub use filter::RecordFilter;
 pub use framing::Framing;
-pub(crate) use framing::with_scale;
 pub use highlights::Highlights;
 pub use steps::{KeyEvent, ResolvedSteps};
 pub use time_range::axis_range;

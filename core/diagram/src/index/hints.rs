@@ -1,8 +1,11 @@
 //! How each message, band and mark of a run is drawn: the lab's hints, and defaults for whatever it leaves unsaid.
 
+use super::tracks::TrackTable;
+use crate::lanes::Lane;
 use crate::tooltips::band_label;
 use lightcone_base::format::{capitalised, shorten};
 use lightcone_engine::{HintSource, HintedRecord, Run};
+use lightcone_protocol::TrackOwner;
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::hints::{BandHint, BandShape, Hint, Hue, MessageHint, RunHints, Stroke};
 use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind};
@@ -27,7 +30,7 @@ pub(crate) struct RecordHints {
 }
 
 /// The band of a lane from a record on.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BandStart {
     pub(crate) record: RecordId,
     pub(crate) band: Option<Rc<BandHint>>,
@@ -53,6 +56,9 @@ struct ProcessHints {
 pub(crate) struct HintTable {
     source: Option<HintSource>,
     pub(crate) run: RunHints,
+    /// Whether the groups share their lanes only in an overview.
+    pub(crate) groups_need_overview: bool,
+    pub(crate) tracks: TrackTable,
     processes: Vec<ProcessHints>,
     messages: Vec<Rc<MessageHint>>,
     /// Each distinct hint once, since a long run has a million messages but few kinds.
@@ -80,7 +86,7 @@ impl HintTable {
         }
         let record = run.trace().record(id);
         self.bookkeeping.push(None);
-        let mut hints = Vec::new();
+        let (mut hints, mut track_hints) = (Vec::new(), Vec::new());
         if let Some(&band) = band_change {
             self.processes[usize::from(record.node)].state = band;
             hints.push(Hint::Band(record.node, band.map(|band| default_band(run, band))));
@@ -90,10 +96,19 @@ impl HintTable {
             && record.node != NO_NODE
         {
             let band = self.processes[usize::from(record.node)].state;
-            run.collect_hints(source, HintedRecord { id, band, changes_band: band_change.is_some() }, &mut hints);
+            let hinted = HintedRecord { id, band, changes_band: band_change.is_some() };
+            run.collect_hints(source, hinted, &mut hints);
+            run.collect_track_hints(source, hinted, &mut track_hints);
         }
         for hint in hints {
+            let other_process = match hint {
+                Hint::Band(node, _) if node != record.node => Some(node),
+                _ => None,
+            };
             self.apply(id, hint);
+            if let Some(node) = other_process {
+                self.update_band(id, node, &|_| false);
+            }
         }
         if record.kind == RecordKind::Deliver && self.bookkeeping(id).is_none() {
             self.add_default_chip(run, id);
@@ -101,6 +116,14 @@ impl HintTable {
         if record.node != NO_NODE {
             self.track_process(run, record, is_routine);
             self.update_band(id, record.node, is_routine);
+            if matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume) {
+                self.tracks.set_status(
+                    id,
+                    TrackOwner::Process(record.node),
+                    self.processes[usize::from(record.node)].status,
+                );
+            }
+            track_hints.into_iter().for_each(|hint| self.tracks.apply(id, hint));
         } else if record.kind == RecordKind::Drop && record.message != NONE && is_routine(record.message) {
             let receiver = &mut self.processes[usize::from(run.trace().message(record.message).to)];
             receiver.first_loss = receiver.first_loss.min(record.message);
@@ -110,6 +133,9 @@ impl HintTable {
     fn start(&mut self, run: &Run) {
         if let Some((hints, source)) = run.start_hints() {
             (self.run, self.source) = (hints, Some(source));
+        }
+        if let Some(group) = run.overview_group().filter(|_| self.run.groups.is_empty()) {
+            (self.run.groups, self.groups_need_overview) = (vec![group], true);
         }
         let process = ProcessHints {
             state: None,
@@ -188,7 +214,7 @@ impl HintTable {
             Hint::Fade(message) => self.change_message(message, &|hint| hint.stroke = Stroke::Faint),
             Hint::Reveal(message) => self.reveal(message),
             Hint::Band(node, band) => self.processes[usize::from(node)].running_band = band,
-            Hint::GroupBand(group, band) => drop(self.push_band(self.processes.len() + group, id, band)),
+            Hint::GroupBand(group, band) => drop(push_band(&mut self.bands[self.processes.len() + group], id, band)),
             Hint::Footnote(node, text) => {
                 if let Some(BandStart { band: Some(band), .. }) = self.bands[usize::from(node)].last_mut() {
                     Rc::make_mut(band).footnote = Some(text.clone());
@@ -251,15 +277,13 @@ impl HintTable {
         let lane = usize::from(node);
         let ProcessHints { running_band, status, input, .. } = &self.processes[lane];
         let current = self.bands[lane].last().and_then(|start| start.band.as_deref());
-        let band = match status {
-            Status::Up if current == running_band.as_ref() => return,
-            Status::Up => running_band.clone(),
-            Status::Crashed => Some(BandHint { shape: BandShape::Dashed, ..BandHint::new(Hue::Red, &["Crashed"]) }),
-            Status::Paused => Some(paused_band(running_band.as_ref())),
-        };
+        if *status == Status::Up && current == running_band.as_ref() {
+            return;
+        }
+        let band = band_with_status(running_band.as_ref(), *status);
         let input = *input;
         // A change of state needs its cause, even if that is only a heartbeat.
-        if self.push_band(lane, id, band) && input != NONE && is_routine(input) && self.has_new_hue(lane) {
+        if push_band(&mut self.bands[lane], id, band) && input != NONE && is_routine(input) && self.has_new_hue(lane) {
             self.reveal(input);
         }
     }
@@ -267,16 +291,6 @@ impl HintTable {
     fn has_new_hue(&self, lane: usize) -> bool {
         let hue = |start: &BandStart| start.band.as_ref().map(|band| band.hue);
         matches!(&self.bands[lane][..], [.., before, after] if before.band.is_some() && hue(before) != hue(after))
-    }
-
-    /// Returns whether the band is new.
-    fn push_band(&mut self, lane: usize, record: RecordId, band: Option<BandHint>) -> bool {
-        let starts = &mut self.bands[lane];
-        let is_new = starts.last().and_then(|start| start.band.as_deref()) != band.as_ref();
-        if is_new {
-            starts.push(BandStart { record, band: band.map(Rc::new) });
-        }
-        is_new
     }
 
     pub(crate) fn message(&self, id: MessageId) -> Option<&Rc<MessageHint>> {
@@ -302,9 +316,37 @@ impl HintTable {
 
     /// The bands of a process, or of group `n` at `processes + n`, that start in `records`, after the one before them.
     pub(crate) fn bands(&self, lane: usize, records: &Range<RecordId>) -> &[BandStart] {
-        let Some(all) = self.bands.get(lane) else { return &[] };
-        let from = all.partition_point(|start| start.record < records.start).saturating_sub(1);
-        &all[from..all.partition_point(|start| start.record < records.end).max(from)]
+        self.bands.get(lane).map_or(&[], |all| starts_among(all, records))
+    }
+
+    /// Like [`HintTable::bands`], for a lane that may be a track.
+    pub(crate) fn lane_bands<'a>(&'a self, lane: &'a Lane, records: &Range<RecordId>) -> &'a [BandStart] {
+        match &lane.track {
+            Some(row) => starts_among(self.tracks.band_starts(row), records),
+            None => self.bands(lane.band_slot, records),
+        }
+    }
+}
+
+fn starts_among<'a>(all: &'a [BandStart], records: &Range<RecordId>) -> &'a [BandStart] {
+    let from = all.partition_point(|start| start.record < records.start).saturating_sub(1);
+    &all[from..all.partition_point(|start| start.record < records.end).max(from)]
+}
+
+/// Returns whether the band is new.
+pub(super) fn push_band(starts: &mut Vec<BandStart>, record: RecordId, band: Option<BandHint>) -> bool {
+    let is_new = starts.last().and_then(|start| start.band.as_deref()) != band.as_ref();
+    if is_new {
+        starts.push(BandStart { record, band: band.map(Rc::new) });
+    }
+    is_new
+}
+
+pub(super) fn band_with_status(running: Option<&BandHint>, status: Status) -> Option<BandHint> {
+    match status {
+        Status::Up => running.cloned(),
+        Status::Crashed => Some(BandHint { shape: BandShape::Dashed, ..BandHint::new(Hue::Red, &["Crashed"]) }),
+        Status::Paused => Some(paused_band(running)),
     }
 }
 

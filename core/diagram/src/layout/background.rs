@@ -2,39 +2,18 @@
 
 use super::RowLayout;
 use crate::index::has_mark;
-use crate::label_placer::Size;
-use crate::painter::{BandSpan, MarkSpot, SMALL_FONT, TextStyle};
-use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::painter::{BandSpan, MarkSpot, SMALL_FONT};
+use crate::scene::{EventHitbox, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
-use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 use std::rc::Rc;
 
 /// The width of a column of the density picture.
 const COLUMN_PX: f32 = 2.0;
 /// A dense view draws at most this many faults and search hits.
 const DENSE_MARKS_MAX: usize = 400;
-/// Half the width of a tear, and the width and height of its teeth.
-const TEAR_HALF_WIDTH: f32 = 2.5;
-const TOOTH_SIZE: Point = (1.5, 5.0);
-
-/// The two jagged edges of a tear.
-pub fn tear_edges(x: f32, top: f32, bottom: f32) -> [Shape; 2] {
-    [x - TEAR_HALF_WIDTH, x + TEAR_HALF_WIDTH].map(|x| {
-        let corner = |i: u32| {
-            (x + if i.is_multiple_of(2) { -TOOTH_SIZE.0 } else { TOOTH_SIZE.0 }, top + i as f32 * TOOTH_SIZE.1)
-        };
-        Shape::Path { points: (0..=((bottom - top) / TOOTH_SIZE.1) as u32).map(corner).collect(), width: 0.8 }
-    })
-}
-
-/// The lines that one partition draws between lanes.
-pub(super) struct PartitionLines {
-    from: f32,
-    to: f32,
-    ys: Vec<f32>,
-}
 
 impl RowLayout<'_> {
     pub(super) fn draw_lanes(&mut self) {
@@ -51,11 +30,12 @@ impl RowLayout<'_> {
         for band in self.bands.iter().filter(|band| band.hint.shape != BandShape::Solid || self.content.is_dense) {
             self.painter.draw_band(band);
         }
-        self.draw_tears();
     }
 
     fn collect_bands(&mut self, lane: usize) {
-        let starts = self.index.hints.bands(self.content.lanes.all[lane].band_slot, &self.content.records);
+        let starts = self.index.hints.lane_bands(&self.content.lanes.all[lane], &self.content.records);
+        let merged = self.view.overview().map(|plan| super::sections::merge_folded_bands(plan, starts));
+        let starts = merged.as_deref().unwrap_or(starts);
         // What a process starts with reaches to the left edge, even if the axis starts later than the run.
         let x_of = |id: RecordId| {
             if self.trace.record(id).at_us == 0 && self.projection.scale.is_some() {
@@ -74,7 +54,10 @@ impl RowLayout<'_> {
             if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
                 let hint = match hint.shape {
-                    BandShape::Solid if !self.view.shares_marks() => {
+                    BandShape::Solid
+                        if !self.view.shares_marks()
+                            || self.view.overview().is_some_and(|plan| plan.fold_at(start.record).is_some()) =>
+                    {
                         Rc::new(BandHint { shape: BandShape::Plain, footnote: None, ..BandHint::clone(hint) })
                     }
                     _ => Rc::clone(hint),
@@ -128,48 +111,6 @@ impl RowLayout<'_> {
     pub(super) fn label_bands(&mut self) {
         for band in &self.bands {
             self.painter.label_band(band);
-        }
-    }
-
-    /// The side of a partition that a lane is on, if `id` is a partition.
-    pub(super) fn side_of(&self, id: RecordId, lane: usize) -> Option<usize> {
-        let Some(Action::Partition(groups)) = self.run.action_of(id) else { return None };
-        let node: NodeId = self.content.lanes.all[lane].node;
-        groups.iter().position(|group| group.contains(&node))
-    }
-
-    /// Hatches the space between neighbouring lanes that a partition separates.
-    pub(super) fn draw_partitions(&mut self) -> Vec<PartitionLines> {
-        let is_cut = |id: &RecordId| matches!(self.trace.record(*id).kind, RecordKind::Partition | RecordKind::Heal);
-        let cuts: Vec<RecordId> = self.index.changes().iter().copied().filter(is_cut).collect();
-        let mut all = Vec::new();
-        for (i, &id) in cuts.iter().enumerate() {
-            let from = self.projection.x_of(id).max(self.plot.x);
-            let to = cuts.get(i + 1).map_or(f32::MAX, |&next| self.projection.x_of(next)).min(self.plot_end());
-            let gaps = (1..self.content.lanes.all.len())
-                .filter(|&lane| to > from && self.side_of(id, lane - 1) != self.side_of(id, lane));
-            let ys: Vec<f32> = gaps.map(|lane| f32::midpoint(self.lane_y(lane - 1), self.lane_y(lane))).collect();
-            for &y in &ys {
-                let strip = Rect { x: from, y: y - 3.0, w: to - from, h: 6.0 };
-                self.painter.add(Shape::Hatched(strip), ColourRole::Hatch, 0.75);
-                self.painter.placer.add_area(strip, 0.8);
-            }
-            all.push(PartitionLines { from, to, ys });
-        }
-        all
-    }
-
-    pub(super) fn label_partitions(&mut self, partitions: &[PartitionLines]) {
-        let style = TextStyle::bold(SMALL_FONT, ColourRole::Muted);
-        let Size { w, h } = self.painter.text_size("Partition", style);
-        for PartitionLines { from, to, ys } in partitions {
-            let xs = (0..).map(|i| from + 8.0 + 12.0 * i as f32).take_while(|x| x + w + 4.0 <= *to).take(100);
-            let mut places =
-                xs.flat_map(|x| ys.iter().map(move |y| (Rect { x, y: y - h / 2.0, w, h }, (x - from) * 0.000_5)));
-            if let Some(rect) = self.painter.placer.place(&mut places, 2.5) {
-                self.painter.add(Shape::Fill(rect.padded(3.0, 0.0)), ColourRole::Paper, 1.0);
-                self.painter.write(rect, "Partition".into(), style);
-            }
         }
     }
 

@@ -57,6 +57,10 @@ impl RowLayout<'_> {
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
             for owner in shared.iter().copied().filter(|id| pinned.binary_search(id).is_ok()).chain([id]) {
                 self.painter.owner = Some(ShapeOwner::Event(owner));
+                if let Some((lanes, hue)) = self.content.marks[i].bar.as_ref().filter(|_| owner == id) {
+                    let area = self.painter.draw_bar(spot.at.0, lanes, *hue);
+                    self.painter.scene.ballots.push((area, id));
+                }
                 if self.is_in_box(spot.x, spot.lane) {
                     self.painter.draw_anchor(spot.at);
                 } else {
@@ -155,7 +159,9 @@ impl RowLayout<'_> {
                 let _ = self.painter.write_beside(spot.at, note, style, NOTE_COST_MAX)
                     || w > 90.0 && self.painter.write_beside(spot.at, &shorten(note, 12), style, NOTE_COST_MAX);
             }
-            if let Some(callout) = mark.callout.as_ref().filter(|_| !has_steps && !written.contains(&i)) {
+            let is_open =
+                self.view.overview().and_then(|plan| plan.section_of(mark.id)).is_some_and(|section| section.is_open);
+            if let Some(callout) = mark.callout.as_ref().filter(|_| (is_open || !has_steps) && !written.contains(&i)) {
                 let style = TextStyle { alpha: spot.alpha, ..TextStyle::bold(SMALL_FONT, ColourRole::Text) };
                 self.painter.write_beside(spot.at, callout, style, CALLOUT_COST_MAX);
             }

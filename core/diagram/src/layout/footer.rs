@@ -35,8 +35,6 @@ impl RowLayout<'_> {
             LegendSymbol::Violation => self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some()),
             LegendSymbol::Tear | LegendSymbol::Vote { .. } => false,
         });
-        let tear = if self.view.excerpt.keeps_bands { "Messages left out" } else { "Events left out" };
-        legend.extend(self.painter.scene.is_torn.then_some((LegendSymbol::Tear, tear)));
         self.painter.scene.legend = legend;
     }
 
@@ -46,7 +44,13 @@ impl RowLayout<'_> {
             remarks.push("Too many events to draw. Zoom in to see messages.".into());
         }
         let is_to_scale = self.projection.scale.is_some_and(|scale| scale.is_to_scale && scale.silences.is_empty());
-        if self.view.axis == Axis::Story && !is_to_scale {
+        if self.view.is_overview() {
+            remarks.push(if self.view.axis == Axis::Time { "Overview." } else { "Overview, not to scale." }.into());
+            if self.content.marks.iter().any(|mark| mark.bar.is_some()) {
+                remarks.push("A bar is a round of messages between the marked processes.".into());
+            }
+            self.content.hidden = vec!["minor messages"];
+        } else if self.view.axis == Axis::Story && !is_to_scale {
             remarks.push("Not to scale.".into());
         }
         remarks.extend(self.explain_clocks().or_else(|| self.name_clocks()));

@@ -43,9 +43,7 @@ impl RowLayout<'_> {
             Some(message) => self.content.hides(self.run, self.index, self.view, message).is_none(),
             None => !self.view.hidden.contains(&LINK_LAYER),
         };
-        let is_skipped =
-            self.view.excerpt.skip_at(self.index.units(self.view.axis, self.trace, flight.origin)).is_some();
-        is_listed && flight.origin < self.content.records.end && !is_skipped && !self.index.excludes(flight.origin)
+        is_listed && flight.origin < self.content.records.end && !self.index.excludes(flight.origin)
     }
 
     /// The end of an arrow at a record: its mark, or the edge of the box that stands for it.
@@ -82,13 +80,10 @@ impl RowLayout<'_> {
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         let is_thin = drawn.lanes.iter().any(|&lane| self.content.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot_end() && self.view.rows <= 1;
-        let is_torn = [arrow.origin, arrow.end]
-            .iter()
-            .any(|&id| self.view.excerpt.skip_at(self.index.units(self.view.axis, self.trace, id)).is_some());
         if end != ArrowEnd::Lost {
             line.alpha = line.alpha.min(self.alpha_of(arrow.end));
         }
-        if (is_thin || is_passing || is_torn) && !self.is_evidence(&hitbox) {
+        if (is_thin || is_passing) && !self.is_evidence(&hitbox) {
             (line.alpha, line.wordings) = (line.alpha.min(MINOR_ALPHA), Vec::new());
         }
         line

@@ -63,6 +63,15 @@ impl<'a> Projection<'a> {
         })
     }
 
+    /// A record's position, if it is in the trace or the scale has made room for it.
+    pub(super) fn x_of_planned(&self, id: RecordId) -> Option<f32> {
+        if id < self.trace.len() {
+            Some(self.x_of(id))
+        } else {
+            Some(self.to_screen(self.scale?.px_of_record(id)?.into()))
+        }
+    }
+
     /// The position of a record that is not in the trace yet. A scale is made for the whole run, and has room for it.
     pub(super) fn x_of_upcoming(&self, id: RecordId, at_us: u64) -> f32 {
         match self.scale {
@@ -123,7 +132,7 @@ impl<'a> Projection<'a> {
                 let margin = 0.2 * self.index.story_unit();
                 let column = |gap: crate::IdleGap| {
                     let (from_px, to_px) = (self.x(gap.from - 6.0 * margin), self.x(gap.to - margin));
-                    Silence { from_us: gap.from_us, to_us: gap.to_us, from_px, to_px, is_skip: false }
+                    Silence { from_us: gap.from_us, to_us: gap.to_us, from_px, to_px }
                 };
                 closed.map(column).collect()
             }

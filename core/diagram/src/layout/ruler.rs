@@ -1,11 +1,11 @@
 //! What stands above the lanes: the cursor's time, the lengths of silences, and round times or the headings of columns.
 
-use super::{RIGHT_MARGIN, RowLayout, tear_edges};
+use super::{RIGHT_MARGIN, RowLayout};
 use crate::label_placer::Size;
 use crate::marks::rounded_rect;
 use crate::painter::{SMALL_FONT, TextStyle, truncate_to_width};
 use crate::scale::Silence;
-use crate::scene::{GapHitbox, Rect, Shape, TextAnchor, transposed};
+use crate::scene::{GapHitbox, Rect, TextAnchor, transposed};
 use crate::theme::ColourRole;
 use crate::{Axis, LOGICAL_STEP};
 use lightcone_base::json::millis_text;
@@ -36,6 +36,9 @@ impl RulerLabels {
 impl RowLayout<'_> {
     /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
     pub(super) fn draw_ruler(&mut self) {
+        if let Some(plan) = self.view.overview() {
+            return self.draw_sections(plan);
+        }
         if self.has_columns() {
             self.draw_silences(u64::MAX, &mut RulerLabels(vec![self.plot]));
             return self.draw_column_headings();
@@ -52,7 +55,7 @@ impl RowLayout<'_> {
     }
 
     pub(super) fn has_columns(&self) -> bool {
-        let is_spaced = self.view.folded && self.projection.scale.is_some();
+        let is_spaced = self.view.folded && !self.view.is_overview() && self.projection.scale.is_some();
         is_spaced && !self.painter.is_vertical() && self.content.marks.iter().any(|mark| mark.column.is_some())
     }
 
@@ -155,30 +158,12 @@ impl RowLayout<'_> {
                 self.write_in_ruler(rect, text, TextStyle::MUTED);
             }
             let gaps = self.index.gaps(self.projection.units(left), self.projection.units(right), known_us);
-            if let Some(gap) = gaps.into_iter().max_by_key(|gap| gap.to_us - gap.from_us).filter(|_| !silence.is_skip) {
+            if let Some(gap) = gaps.into_iter().max_by_key(|gap| gap.to_us - gap.from_us) {
                 let rect = Rect { x: middle - column.w.max(48.0) / 2.0, y: 0.0, w: column.w.max(48.0), h: self.plot.y };
                 self.painter.scene.folds.push(GapHitbox { from_us: gap.from_us, rect });
             }
         }
         silences
-    }
-
-    /// Tears the lanes apart where a figure leaves events out. Call it after drawing the bands.
-    pub(super) fn draw_tears(&mut self) {
-        for skip in self.projection.silences(u64::MAX).into_iter().filter(|silence| silence.is_skip) {
-            let (top, h) = (self.plot.y, self.plot.h - 6.0);
-            if !self.view.excerpt.keeps_bands {
-                self.painter.add(
-                    Shape::Fill(Rect { x: skip.from_px, y: top, w: skip.to_px - skip.from_px, h }),
-                    ColourRole::Paper,
-                    1.0,
-                );
-            }
-            for (side, x) in [skip.from_px + 2.5, skip.to_px - 2.5].into_iter().enumerate() {
-                self.painter.add(tear_edges(x, top, top + h)[side].clone(), ColourRole::Muted, 0.6);
-            }
-            self.painter.scene.is_torn = true;
-        }
     }
 
     /// A silence that the user has expanded keeps a label, so that it can be collapsed again.

@@ -23,10 +23,17 @@ struct PlacedNumber {
 }
 
 impl RowLayout<'_> {
+    fn starts_section(&self, id: RecordId) -> bool {
+        self.view
+            .overview()
+            .is_some_and(|plan| plan.sections.binary_search_by_key(&id, |section| section.first).is_ok())
+    }
+
     /// Keeps words off the lines that steps without a mark will get.
     pub(super) fn reserve_step_lines(&mut self) {
         for id in self.view.excerpt.events.iter().map(|event| event.id) {
-            if self.content.records.contains(&id)
+            if !self.starts_section(id)
+                && self.content.records.contains(&id)
                 && self.content.mark_of(id).is_none()
                 && self.trace.record(id).kind != RecordKind::Drop
             {
@@ -57,7 +64,11 @@ impl RowLayout<'_> {
         for (number, event) in
             self.view.excerpt.events.iter().enumerate().filter(|(number, _)| !in_headings.contains(number))
         {
-            if let Some(at) = self.locate_step(event.id).filter(|_| self.view.excerpt.numbered) {
+            let is_in_heading = self.starts_section(event.id);
+            if is_in_heading && event.is_automatic() && self.trace.record(event.id).kind != RecordKind::Violation {
+                continue;
+            }
+            if let Some(at) = self.locate_step(event.id).filter(|_| self.view.excerpt.numbered && !is_in_heading) {
                 let (centre, mark) = (self.place_number(at), self.content.mark_of(event.id));
                 numbers.push(PlacedNumber { step: number, at, centre, mark });
             }

@@ -1,6 +1,6 @@
 //! Marks, chips and the clocks beside them.
 
-use super::{CHIP_GAP, FAINT_ALPHA, LABEL_FONT, MARK_SPACING, Painter, TextStyle};
+use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, LABEL_FONT, MARK_SPACING, Painter, TextStyle};
 use crate::content::Clock;
 use crate::font::text_width;
 use crate::label_placer::{FORBIDDEN, Size};
@@ -8,6 +8,7 @@ use crate::marks::{mark_shapes, rounded_rect};
 use crate::scene::{Point, Rect, Shape};
 use crate::theme::ColourRole;
 use lightcone_trace::RecordKind;
+use lightcone_trace::hints::Hue;
 
 /// The height and the least width of a chip.
 const CHIP_PX: f32 = 21.0;
@@ -65,7 +66,9 @@ impl Painter {
                     (spots[pair[0]].chip, spots[pair[0]].at.0) = (None, spots[pair[0]].x);
                 }
             }
-            self.pile_up(spots, lane);
+            if self.piles_marks {
+                self.pile_up(spots, lane);
+            }
         }
         for spot in spots {
             self.placer.reserve(self.spot_rect(spot));
@@ -158,6 +161,22 @@ impl Painter {
         for (shape, ink) in mark_shapes(spot.kind, spot.at, r) {
             self.add(shape, ink.unwrap_or(spot.ink), alpha);
         }
+    }
+
+    /// Draws a closed round across some lanes, with a ring on each. Returns its area.
+    pub(crate) fn draw_bar(&mut self, x: f32, lanes: &[usize], hue: Hue) -> Rect {
+        let (top, bottom) = (self.lane_ys[lanes[0]], self.lane_ys[lanes[lanes.len() - 1]]);
+        let rect = Rect { x, y: top, w: 0.0, h: bottom - top }.padded(BAR_WIDTH / 2.0, BAR_WIDTH * 0.62);
+        self.draw_box(rect, BAR_WIDTH / 2.0, hue, 1.0);
+        for &lane in lanes {
+            self.add(
+                Shape::Ring { at: (x, self.lane_ys[lane]), r: 3.0, width: 1.3, filled: true },
+                ColourRole::ink(hue),
+                1.0,
+            );
+        }
+        self.placer.reserve(rect);
+        rect
     }
 
     /// An invisible mark, which gives an event inside a box its place and its tooltip in an SVG file.

@@ -3,22 +3,23 @@
 //! One pass from left to right places each instant at its time, or further right if a mark, a clock, the word of a
 //! band or the label of an arrow needs that. The length of the result grows with the scale, so bisection finds it.
 
+use super::items::{
+    BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN, WORD_PADDING,
+};
 use super::{AxisScale, Knot, Silence};
-use crate::content::{Content, Transmission};
-use crate::font::text_width;
-use crate::painter::{self, BAND_FONT, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT};
-use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use crate::content::Content;
+use crate::index::TrackRow;
+use crate::overview::OverviewPlan;
+use crate::painter::MARK_SPACING;
+use crate::{Axis, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
-use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
-use lightcone_trace::{RecordId, RecordKind};
+use lightcone_trace::RecordId;
+use std::rc::Rc;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
 const SLANT_PX: f32 = 7.0;
 /// Room before the first mark and after the last.
 const MARGIN_PX: f32 = 14.0;
-/// A silence becomes a column if it lasts this many message delays, and this share of the picture's time.
-const SILENCE_DELAYS_MIN: f64 = 8.0;
-const SILENCE_SHARE_MIN: f64 = 0.12;
 /// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
 /// If marks would be pushed by more than this share of the length, long intervals shrink to make room.
@@ -27,16 +28,6 @@ const DISTORTION_MAX: f32 = 0.1;
 const AMPLE_SCALE_MIN: f64 = 0.88;
 /// Intervals keep their length up to this many message delays.
 const TO_SCALE_DELAYS: f64 = 2.5;
-/// The width of a skip, and the room for a band inside one.
-const SKIP_PX: f32 = 34.0;
-const SKIPPED_BAND_PX: f32 = 7.0;
-/// A band or a label never claims more room than this.
-const WORD_PX_MAX: f32 = 130.0;
-/// With ample room, even a band with a single letter is this wide.
-const AMPLE_BAND_PX: f32 = 52.0;
-/// Room around the word of a band, and beside a column's heading for a step's number.
-const WORD_PADDING: f32 = 15.0;
-const HEADING_PADDING: f32 = 36.0;
 
 /// How much room words get. Marks and clocks always get theirs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,52 +40,6 @@ pub(crate) enum LabelRoom {
     Readable,
     /// The longest wording in every band.
     Ample,
-}
-
-/// The start of a band, or the end of one.
-#[derive(Clone, Copy, Debug, Default)]
-struct BandNeed {
-    /// The room that its word needs, for each [`LabelRoom`].
-    word_px: [f32; 4],
-    is_solid: bool,
-}
-
-/// Something that has a position on the axis.
-#[derive(Clone, Debug, Default)]
-struct Item {
-    id: RecordId,
-    at_us: u64,
-    units: f64,
-    lane: Option<usize>,
-    /// Half the width of its mark; 0 if it has none.
-    half_width: f32,
-    /// The width of the chips that follow it.
-    trail: f32,
-    is_attached: bool,
-    /// Whether it is a band that is kept inside a skip.
-    is_skipped: bool,
-    clock_px: f32,
-    heading_px: f32,
-    band: Option<BandNeed>,
-    /// The item that sent the arrow that ends here, and the first and last gap between lanes that the arrow crosses.
-    arrow: Option<(usize, [usize; 2])>,
-    /// The room that the arrow's label needs, if it is the one to carry it.
-    label_px: f32,
-    /// The interval before it, if it is the first item of its instant.
-    interval: Interval,
-    /// How far the chips of the previous instant reach into that interval.
-    overhang: f32,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-enum Interval {
-    #[default]
-    Timed,
-    Silence,
-    /// A silence that the user wants to see at its true length.
-    Expanded,
-    /// It enters a skip, lies inside one, or leaves one.
-    Skip,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -119,6 +64,11 @@ struct LaneCursor {
 }
 
 impl LaneCursor {
+    fn add_mark(&mut self, centre: f32, half_width: f32) {
+        self.widest_gap = self.widest_gap.max(centre - half_width - self.edge.max(self.band_start));
+        self.edge = centre + half_width;
+    }
+
     /// The least position at which the current band may end.
     fn band_end_min(&self, label_room: LabelRoom) -> f32 {
         let needed = self.band.word_px[label_room as usize];
@@ -151,205 +101,10 @@ pub(crate) struct Spacing {
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
-}
-
-/// Collects the items of a view.
-struct Collector<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
-    view: &'a DiagramView,
-    content: &'a Content,
-    items: Vec<Item>,
-}
-
-impl Collector<'_> {
-    /// The extent of a text along the axis.
-    fn extent(&self, width: f32, size: f32) -> f32 {
-        if self.view.orientation == Orientation::Down { size + 4.0 } else { width }
-    }
-
-    fn item(&self, id: RecordId) -> Item {
-        let trace = self.run.trace();
-        Item { id, at_us: trace.record(id).at_us, units: self.index.units(Axis::Story, trace, id), ..Item::default() }
-    }
-
-    fn is_skipped(&self, id: RecordId) -> bool {
-        self.view.excerpt.skip_at(self.index.units(Axis::Story, self.run.trace(), id)).is_some()
-    }
-
-    fn add_marks(&mut self) {
-        let mut host = 0;
-        for mark in &self.content.marks {
-            let width = mark
-                .chip
-                .as_deref()
-                .map_or(MARK_SPACING, |text| self.extent(painter::chip_width(text), 27.0) + CHIP_GAP);
-            if mark.is_attached {
-                self.items[host].trail += width;
-            } else {
-                host = self.items.len();
-            }
-            let heading = mark.column.as_deref().filter(|_| self.view.folded);
-            self.items.push(Item {
-                lane: Some(mark.lane),
-                half_width: width / 2.0,
-                is_attached: mark.is_attached,
-                clock_px: mark.clock.as_ref().map_or(0.0, |clock| self.extent(clock.width(), clock.size) + 7.0),
-                heading_px: heading
-                    .map_or(0.0, |text| self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)),
-                ..self.item(mark.id)
-            });
-        }
-    }
-
-    /// Adds the changes of bands, and returns the bands that the lanes start with.
-    fn add_bands(&mut self) -> Vec<BandNeed> {
-        let (records, trace) = (&self.content.records, self.run.trace());
-        let first_us = self.content.marks.first().map_or(0, |mark| trace.record(mark.id).at_us);
-        let mut first_bands = vec![BandNeed::default(); self.content.lanes.all.len()];
-        for (i, lane) in self.content.lanes.all.iter().enumerate().filter(|(_, lane)| !lane.is_thin) {
-            let starts = self.index.hints.bands(lane.band_slot, records);
-            let mut seen: Vec<&String> = Vec::new();
-            for (n, start) in starts.iter().enumerate() {
-                let at_us = trace.record(start.record).at_us;
-                let lasts = starts.get(n + 1).is_none_or(|next| trace.record(next.record).at_us > at_us);
-                let band = start.band.as_deref().filter(|_| lasts);
-                let word = band.and_then(|band| band.wordings.get(band.wordings.len() / 2));
-                // A lane's last state is part of the outcome, even if the lane has had it before.
-                let is_new = word
-                    .is_some_and(|word| !seen.contains(&word) || n + 1 == starts.len() && seen.last() != Some(&word));
-                let need = band.map(|band| band_need(band, is_new, self.view.shares_marks())).unwrap_or_default();
-                let is_skipped = self.is_skipped(start.record);
-                if start.record < records.start || at_us == 0 && first_us > 0 {
-                    first_bands[i] = BandNeed { word_px: need.word_px.map(|px| px.min(need.word_px[2])), ..need };
-                } else if !is_skipped || self.view.excerpt.keeps_bands {
-                    let need = if is_skipped {
-                        BandNeed {
-                            word_px: need.word_px.map(|px| px.min(need.word_px[1]).max(SKIPPED_BAND_PX)),
-                            ..need
-                        }
-                    } else {
-                        need
-                    };
-                    self.items.push(Item { lane: Some(i), band: Some(need), is_skipped, ..self.item(start.record) });
-                }
-                seen.extend(word.filter(|_| is_new));
-            }
-        }
-        first_bands
-    }
-
-    /// Adds what has a position but no mark: losses, partitions and violations.
-    fn add_network_events(&mut self) {
-        let trace = self.run.trace();
-        let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
-        let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);
-        let cuts = self
-            .index
-            .changes()
-            .iter()
-            .copied()
-            .filter(|&id| matches!(trace.record(id).kind, RecordKind::Partition | RecordKind::Heal));
-        let steps =
-            self.view.excerpt.events.iter().map(|event| event.id).filter(|&id| self.content.mark_of(id).is_none());
-        for id in losses.chain(cuts).chain(steps).chain(self.index.violations().iter().copied()) {
-            if self.content.records.contains(&id) && !self.is_skipped(id) {
-                self.items.push(self.item(id));
-            }
-        }
-    }
-
-    fn item_of(&self, id: RecordId) -> Option<usize> {
-        let id = self.content.mark_of(id).map_or(id, |mark| self.content.marks[mark].id);
-        let first = self.items.partition_point(|item| item.id < id);
-        let mut same = self.items[first..].iter().take_while(|item| item.id == id);
-        Some(first + same.position(|item| item.band.is_none())?)
-    }
-
-    /// Ties the end of each arrow to its start, and gives the first arrow of each round room for the label.
-    fn link_arrows(&mut self) {
-        let mut rounds: Vec<(&Transmission, u64)> = Vec::new();
-        let trace = self.run.trace();
-        for drawn in &self.content.arrows {
-            let (Some(from), Some(to)) = (self.item_of(drawn.arrow.origin), self.item_of(drawn.arrow.end)) else {
-                continue;
-            };
-            let (sent_us, ended_us) = (trace.record(drawn.arrow.origin).at_us, trace.record(drawn.arrow.end).at_us);
-            rounds.retain(|(_, until_us)| *until_us >= sent_us);
-            let is_same = |other: &Transmission| {
-                other.hint.wordings == drawn.hint.wordings
-                    && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
-            };
-            let width = match &drawn.hint.wordings {
-                _ if rounds.iter().any(|(other, _)| is_same(other)) => 0.0,
-                Some(wordings) => {
-                    wordings.get(wordings.len() / 2).map_or(0.0, |text| text_width(text, LABEL_FONT, true))
-                }
-                None => text_width(&self.run.message_label(drawn.arrow.message), LABEL_FONT, true),
-            };
-            rounds.push((drawn, ended_us));
-            let share = if drawn.hint.stroke == Stroke::Faint { 0.7 } else { 1.0 };
-            let [a, b] = drawn.lanes;
-            let label_px =
-                if width > 0.0 { share * (self.extent(width, LABEL_FONT).min(WORD_PX_MAX) + 12.0) } else { 0.0 };
-            (self.items[to].arrow, self.items[to].label_px) = (Some((from.min(to), [a.min(b), a.max(b)])), label_px);
-        }
-    }
-
-    /// Decides which intervals are silences or skips.
-    fn classify_intervals(&mut self) {
-        let Some((first, last)) = self.items.first().zip(self.items.last()) else { return };
-        let span_us = (last.at_us - first.at_us) as f64;
-        let silence_us = (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
-        // Going backwards, the earliest start of an arrow that ends later.
-        let mut earliest_sender = usize::MAX;
-        for i in (1..self.items.len()).rev() {
-            earliest_sender = self.items[i].arrow.map_or(earliest_sender, |(sender, _)| sender.min(earliest_sender));
-            let (before, item) = (&self.items[i - 1], &self.items[i]);
-            let previous = self.items[..i].iter().rev().take(64).take_while(|other| other.at_us == before.at_us);
-            let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
-            let is_expanded = || {
-                self.index
-                    .folds(before.units, item.units)
-                    .iter()
-                    .any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
-            };
-            self.items[i].interval =
-                if self.view.excerpt.skips.iter().any(|&(from, to)| before.units < to && from < item.units) {
-                    Interval::Skip
-                } else if item.at_us > before.at_us && is_expanded() {
-                    Interval::Expanded
-                } else if (item.at_us - before.at_us) as f64 >= silence_us && earliest_sender >= i {
-                    Interval::Silence
-                } else {
-                    Interval::Timed
-                };
-            self.items[i].overhang = overhang;
-        }
-    }
-}
-
-fn band_need(band: &BandHint, is_new: bool, draws_boxes: bool) -> BandNeed {
-    let width = |position: usize| {
-        band.wordings
-            .get(position)
-            .map_or(0.0, |word| text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING)
-    };
-    let (long, short) = (width(0), width(band.wordings.len() / 2));
-    if band.shape == BandShape::Solid && draws_boxes {
-        // A box reaches beyond its first and last record.
-        return BandNeed { word_px: [short, short, long, long].map(|px| px - WORD_PADDING), is_solid: true };
-    }
-    let (is_idle, once) = (band.hue == Hue::Grey, if is_new { short } else { 0.0 });
-    BandNeed {
-        word_px: [
-            0.0,
-            if is_idle { 0.0 } else { once },
-            if is_idle { once } else { short },
-            if is_idle { short } else { long.max(AMPLE_BAND_PX) },
-        ],
-        is_solid: false,
-    }
+    /// Whether a label fits below each lane. Between two tracks, none does.
+    label_gaps: Vec<bool>,
+    overview: Option<Rc<OverviewPlan>>,
+    tracks: Rc<[TrackRow]>,
 }
 
 impl Spacing {
@@ -363,8 +118,18 @@ impl Spacing {
     ) -> Spacing {
         let (trace, records) = (run.trace(), content.records.clone());
         let mut collector = Collector { run, index, view, content, items: Vec::new() };
+        if let Some(plan) = view.overview() {
+            collector.add_sections(plan);
+        }
         collector.add_marks();
-        let first_bands = collector.add_bands();
+        let mut first_bands: Vec<BandNeed> =
+            (0..content.lanes.all.len()).map(|lane| collector.add_bands(lane)).collect();
+        if view.is_overview() {
+            // An overview starts with its first step.
+            first_bands
+                .iter_mut()
+                .for_each(|band| band.word_px = band.word_px.map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px }));
+        }
         collector.add_network_events();
         let time = |id: Option<RecordId>| id.filter(|&id| id < trace.len()).map(|id| trace.record(id).at_us);
         let bounds_us = (time(records.start.checked_sub(1)).unwrap_or(0), time(Some(records.end)).unwrap_or(u64::MAX));
@@ -391,9 +156,21 @@ impl Spacing {
         collector.items = items;
         collector.link_arrows();
         collector.classify_intervals();
-        let has_columns = collector.items.iter().any(|item| item.heading_px > 0.0);
+        let has_columns = view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
         let (items, delay_us) = (collector.items, index.story_unit());
-        Spacing { items, first_bands, records, bounds_us, delay_us, row_px: 1_000.0, is_wrapped: false, has_columns }
+        Spacing {
+            items,
+            first_bands,
+            records,
+            bounds_us,
+            delay_us,
+            row_px: 1_000.0,
+            is_wrapped: false,
+            has_columns,
+            label_gaps: content.lanes.all.iter().skip(1).map(|below| !below.is_continuation).chain([true]).collect(),
+            overview: view.overview().cloned(),
+            tracks: index.hints.tracks.rows(),
+        }
     }
 
     /// Sets the length of a row, and whether there may be several.
@@ -409,9 +186,7 @@ impl Spacing {
     fn interval_px(&self, before: &Item, item: &Item, pass: Pass) -> f32 {
         let us = (item.at_us - before.at_us) as f64;
         match item.interval {
-            Interval::Skip if !before.is_skipped && !item.is_skipped => SKIP_PX + item.overhang,
-            Interval::Skip if !before.is_skipped || !item.is_skipped => SKIP_PX / 2.0,
-            Interval::Skip => 2.0,
+            Interval::Elastic { px, stretch } => px + stretch * (self.delay_us * pass.px_per_us) as f32,
             Interval::Silence if !self.has_columns => (self.row_px * 0.08).clamp(32.0, 92.0) + item.overhang,
             _ if us <= pass.to_scale_us || item.interval == Interval::Expanded => (us * pass.px_per_us) as f32,
             _ => (pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln()) * pass.px_per_us) as f32,
@@ -419,17 +194,36 @@ impl Spacing {
     }
 
     fn place(&self, pass: Pass) -> Placement {
+        if !self.is_wrapped || self.overview.is_none() {
+            return self.place_blocks(pass, self.is_wrapped, &[]);
+        }
+        let unwrapped = self.place_blocks(pass, false, &[]);
+        let (mut widths, mut end) = (vec![0.0; self.items.len()], unwrapped.length);
+        for (i, item) in self.items.iter().enumerate().rev() {
+            end = end.max(unwrapped.px[i] + item.trail + MARGIN_PX).max(unwrapped.px[i] + item.heading_px);
+            if item.allows_break {
+                (widths[i], end) = (end - unwrapped.px[i], 0.0);
+            }
+        }
+        self.place_blocks(pass, true, &widths)
+    }
+
+    /// `block_widths` has the width of the unbreakable block that starts at each item, or 0.
+    fn place_blocks(&self, pass: Pass, is_wrapped: bool, block_widths: &[f32]) -> Placement {
+        let within_row = |item: &Item, px: f32| if is_wrapped { self.within_row(item, px) } else { px };
         let lanes = self.first_bands.iter().map(|&band| LaneCursor { band, ..LaneCursor::default() }).collect();
         let gap_edges = vec![0.0; self.first_bands.len() + 1];
         let mut state = PassState {
             label_room: pass.label_room,
             lanes,
             gap_edges,
+            label_gaps: &self.label_gaps,
+            shrinks_headings: pass.label_room <= LabelRoom::Tight && self.overview.is_none(),
             heading_edge: 0.0,
             px: Vec::with_capacity(self.items.len()),
         };
         let (mut end, mut pushed) = (MARGIN_PX, 0.0);
-        for instant in self.items.chunk_by(|a, b| a.at_us == b.at_us && b.interval != Interval::Skip) {
+        for instant in self.items.chunk_by(|a, b| a.at_us == b.at_us && !b.is_sequential) {
             let first = state.px.len();
             let due = end
                 + first.checked_sub(1).map_or(0.0, |before| self.interval_px(&self.items[before], &instant[0], pass));
@@ -439,7 +233,8 @@ impl Spacing {
             };
             let leading = (0..instant.len()).filter(|&i| i < 64 && (is_leading(i) || instant[i].band.is_some()));
             let start = leading.map(|i| state.least_position(&instant[i])).fold(due, f32::max);
-            let start = instant.iter().fold(start, |start, item| self.within_row(item, start));
+            let start = block_widths.get(first).map_or(start, |&width| self.block_start(start, width));
+            let start = instant.iter().fold(start, |start, item| within_row(item, start));
             let mut last = start;
             for (i, item) in instant.iter().enumerate() {
                 // What has no mark of its own stays with the mark before it.
@@ -448,7 +243,7 @@ impl Spacing {
                     instant[..i].iter().rposition(is_host).map_or(start, |host| state.px[first + host])
                 };
                 let px = match item.half_width > 0.0 && !item.is_attached {
-                    true => self.within_row(item, start.max(state.least_position(item))),
+                    true => within_row(item, start.max(state.least_position(item))),
                     false if item.arrow.is_some() => start.max(state.least_position(item)),
                     false => with_mark(),
                 };
@@ -472,12 +267,18 @@ impl Spacing {
         Placement { px: state.px, length, pushed }
     }
 
+    /// Moves a block to the next row if it would straddle two, unless it would there as well.
+    fn block_start(&self, px: f32, width: f32) -> f32 {
+        let row_start = ((px + width) / self.row_px).floor() * self.row_px;
+        if width > 0.0 && width + MARGIN_PX < self.row_px { px.max(row_start + MARGIN_PX) } else { px }
+    }
+
     /// Moves an item to the next row if it would straddle two.
     fn within_row(&self, item: &Item, px: f32) -> f32 {
         let reach = item.half_width.max(item.clock_px / 2.0) + 3.0;
         let after = (reach + item.trail).max(item.heading_px);
         let row_start = ((px + after) / self.row_px).floor() * self.row_px;
-        if self.is_wrapped && item.half_width > 0.0 && reach + after < self.row_px {
+        if (item.half_width > 0.0 || item.heading_px > 0.0) && reach + after < self.row_px {
             px.max(row_start + reach + 6.0)
         } else {
             px
@@ -525,6 +326,8 @@ impl Spacing {
             positions: self.positions(&placement.px),
             silences: self.silences(&placement.px),
             records: self.records.clone(),
+            overview: self.overview.clone(),
+            tracks: Rc::clone(&self.tracks),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
     }
@@ -534,6 +337,18 @@ impl Spacing {
         let mut all: Vec<_> =
             self.items.iter().zip(px).filter(|(item, _)| has_record(item)).map(|(item, px)| (item.id, *px)).collect();
         all.dedup_by_key(|(id, _)| *id);
+        all
+    }
+
+    fn silences(&self, px: &[f32]) -> Vec<Silence> {
+        let (mut all, mut reached) = (Vec::new(), 0.0_f32);
+        for (i, pair) in self.items.windows(2).enumerate() {
+            reached = reached.max(px[i]);
+            if pair[1].interval == Interval::Silence && !self.has_columns {
+                let (from_px, to_px) = (reached + pair[1].overhang + 9.0, px[i + 1] - 9.0);
+                all.push(Silence { from_us: pair[0].at_us, to_us: pair[1].at_us, from_px, to_px });
+            }
+        }
         all
     }
 
@@ -563,34 +378,12 @@ impl Spacing {
         knots.push(end);
         knots
     }
-
-    fn silences(&self, px: &[f32]) -> Vec<Silence> {
-        let (mut all, mut reached): (Vec<Silence>, f32) = (Vec::new(), 0.0);
-        for (i, pair) in self.items.windows(2).enumerate() {
-            reached = reached.max(px[i]);
-            let (from_us, to_us, is_skip) = (pair[0].at_us, pair[1].at_us, pair[1].interval == Interval::Skip);
-            match all.last_mut() {
-                Some(last) if is_skip && pair[0].is_skipped => {
-                    (last.to_us, last.to_px) = (to_us, px[i + 1] - 9.0);
-                }
-                _ if is_skip || pair[1].interval == Interval::Silence && !self.has_columns => {
-                    all.push(Silence {
-                        from_us,
-                        to_us,
-                        from_px: reached + pair[1].overhang + 9.0,
-                        to_px: px[i + 1] - 9.0,
-                        is_skip,
-                    });
-                }
-                _ => {}
-            }
-        }
-        all
-    }
 }
 
 /// The state of one pass from left to right.
-struct PassState {
+struct PassState<'a> {
+    label_gaps: &'a [bool],
+    shrinks_headings: bool,
     label_room: LabelRoom,
     lanes: Vec<LaneCursor>,
     /// How far arrows and their labels reach in the gap below each lane.
@@ -599,14 +392,17 @@ struct PassState {
     px: Vec<f32>,
 }
 
-impl PassState {
+impl PassState<'_> {
     fn label_px(&self, item: &Item) -> f32 {
         item.label_px * [0.0, 0.5, 1.0, 1.0][self.label_room as usize]
     }
 
     /// The gap that has most room for the label of an arrow.
     fn least_crowded_gap(&self, gaps: [usize; 2]) -> usize {
-        (gaps[0]..gaps[1]).min_by(|&a, &b| self.gap_edges[a].total_cmp(&self.gap_edges[b])).unwrap_or(gaps[0])
+        (gaps[0]..gaps[1])
+            .filter(|&gap| self.label_gaps[gap])
+            .min_by(|&a, &b| self.gap_edges[a].total_cmp(&self.gap_edges[b]))
+            .unwrap_or(gaps[0])
     }
 
     fn least_position(&self, item: &Item) -> f32 {
@@ -616,6 +412,9 @@ impl PassState {
             if item.label_px > 0.0 {
                 least = least.max(self.gap_edges[self.least_crowded_gap(gaps)] + self.label_px(item));
             }
+        }
+        if let Some([top, bottom]) = item.bar {
+            least = self.lanes[top..=bottom].iter().map(|lane| lane.edge + item.half_width).fold(least, f32::max);
         }
         let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else { return least };
         if item.band.is_some() {
@@ -634,12 +433,7 @@ impl PassState {
     fn commit(&mut self, item: &Item, px: f32) {
         self.px.push(px);
         if item.heading_px > 0.0 {
-            self.heading_edge = px
-                + if self.label_room > LabelRoom::Tight {
-                    item.heading_px
-                } else {
-                    item.heading_px - HEADING_PADDING / 2.0
-                };
+            self.heading_edge = px + item.heading_px - if self.shrinks_headings { HEADING_PADDING / 2.0 } else { 0.0 };
         }
         if let Some((sender, gaps)) = item.arrow {
             let (least_crowded, middle) = (self.least_crowded_gap(gaps), f32::midpoint(self.px[sender], px));
@@ -647,13 +441,16 @@ impl PassState {
             self.gap_edges[gaps[0]..gaps[1]].iter_mut().for_each(|edge| *edge = edge.max(middle));
             self.gap_edges[least_crowded] = self.gap_edges[least_crowded].max(labelled);
         }
+        if let Some([top, bottom]) = item.bar {
+            self.gap_edges[top..bottom].iter_mut().for_each(|edge| *edge = edge.max(px + item.half_width));
+            self.lanes[top..=bottom].iter_mut().for_each(|lane| lane.add_mark(px, item.half_width));
+        }
         let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else { return };
         if let Some(band) = item.band {
             (lane.band, lane.band_start, lane.widest_gap) = (band, px, 0.0);
         } else {
             let centre = if item.is_attached { lane.edge + item.half_width } else { px };
-            lane.widest_gap = lane.widest_gap.max(centre - item.half_width - lane.edge.max(lane.band_start));
-            lane.edge = centre + item.half_width;
+            lane.add_mark(centre, item.half_width);
             if item.clock_px > 0.0 {
                 let centre = centre.max(lane.clock_edges[0] + item.clock_px / 2.0);
                 lane.edge = lane.edge.max(centre + item.half_width);

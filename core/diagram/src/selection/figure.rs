@@ -1,18 +1,22 @@
-//! Fits a run into a figure. It is summarised first, then wrapped onto further rows, and only then cut.
+//! Fits a run into a figure. What has no room as a summary becomes an overview, which wraps onto further rows.
 
-use super::framing::{groups_to_expand, idle_lanes};
-use super::highlights::Cutter;
+use super::detail::{DetailChooser, DetailLevel, DetailRequest};
+use super::framing::idle_lanes;
+use super::highlights::RangeFinder;
 use super::{Highlights, RecordFilter};
 use crate::content::Content;
 use crate::lanes::Lanes;
-use crate::layout::{EXPORT_MARKS_MAX, axis_length, height_for, lay_out};
+use crate::layout::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
+use crate::overview::Compression;
 use crate::painter::SMALL_FONT;
 use crate::scale::{LabelRoom, Spacing};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::ops::Range;
+use std::rc::Rc;
 use strum::VariantArray;
 
 /// A figure fits on an A4 page with its caption.
@@ -25,8 +29,8 @@ const FILL_PREFERRED: f32 = 0.78;
 /// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
 const FOOTER_PX: f32 = 26.0;
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
-/// A figure with steps is cut rather than wrapped onto more rows than this.
-const STORY_ROWS_MAX: u8 = 3;
+/// A summary becomes an overview if its rows would be wider than this together: with an author's steps, and without.
+const SUMMARY_PX_MAX: [f32; 2] = [1_300.0, 750.0];
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// The widest figure that widening makes, so that it still fits in a PNG.
@@ -34,8 +38,6 @@ const WIDTH_MAX: f32 = 8_000.0;
 /// The factors along and across a linear axis by which a figure grows until its clocks fit.
 const GROWTH: [(f32, f32); 8] =
     [(1.0, 1.0), (1.5, 1.2), (2.2, 1.4), (3.3, 1.6), (5.0, 1.8), (6.6, 2.0), (6.6, 3.0), (6.6, 4.5)];
-/// A skip keeps its bands only if that leaves this many marks before each anchor.
-const CONTEXT_MIN: usize = 8;
 
 /// A standard figure size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
@@ -95,7 +97,7 @@ pub struct FigureRequest {
     pub size: FigureSize,
     /// In axis units. Without one, the figure shows the scenario's story, or else the whole run.
     pub range: Option<(f64, f64)>,
-    /// Whether the figure may leave out stretches that have no room.
+    /// Whether the figure may become an overview if it has no room.
     pub may_skip: bool,
     pub shows_steps: bool,
     /// Whether a slide has to leave room for a caption.
@@ -156,31 +158,54 @@ impl FigureRequest {
 
 /// Chooses the range, the lanes, the size and the spacing of a figure. `base` gives its axis, detail and clocks.
 pub fn fit_figure(run: &Run, index: &DiagramIndex, base: DiagramView, request: FigureRequest) -> DiagramView {
-    let trace = run.trace();
+    let level = if request.may_skip { DetailLevel::Automatic } else { DetailLevel::Summary };
+    fit_story_figure(run, index, base, request, &DetailRequest::new(level, Vec::new()))
+}
+
+/// Like [`fit_figure`], with a choice between the summary and the overview, and of the steps that are open.
+pub fn fit_story_figure(
+    run: &Run,
+    index: &DiagramIndex,
+    base: DiagramView,
+    request: FigureRequest,
+    detail: &DetailRequest,
+) -> DiagramView {
+    let story = &Rc::new(if base.folded || request.shows_steps { Story::of(run) } else { Story::default() });
+    let (trace, chooser) = (run.trace(), DetailChooser { run, index, story, request: detail });
     let bound = |units: f64| index.first_record_after(base.axis, trace, units);
     let filtered = index.filter().and_then(RecordFilter::ends).map(|(first, last)| first..last + 1);
     let requested = request.range.map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5))).or(filtered);
     let records = requested.clone().unwrap_or(0..trace.len());
     let view = DiagramView {
-        excerpt: if request.shows_steps { Highlights::among(run, index, &records) } else { Highlights::default() },
+        excerpt: if request.shows_steps {
+            Highlights::among(run, index, story, &records)
+        } else {
+            Highlights::default()
+        },
         left_out: index.filter().map(RecordFilter::excluded_lanes).unwrap_or_default(),
         lit: run.cited_records(),
         footer: true,
         scale: None,
         ..base
     };
-    let mut planner = Planner { run, index, request, view, records };
+    let mut planner = Planner { run, index, request, view, records: records.clone(), level: DetailLevel::Summary };
     if let FigureSize::Preset(preset) = request.size {
         let view = &mut planner.view;
         (view.width, view.millimetres, view.orientation) =
             (preset.width(), Some(preset.width_mm()), Orientation::Right);
     }
-    planner.view.expanded =
-        planner.view.expanded_after_toggling(&groups_to_expand(run, index, &planner.view, &planner.records));
-    if requested.is_none() && request.may_skip && planner.view.excerpt.has_story(run) {
-        planner.records = Cutter::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
+    planner.view.expanded = planner.view.expanded_after_toggling(&chooser.groups_to_expand(&planner.view));
+    planner.level = chooser.level(&planner.view);
+    let whole = planner.view.clone();
+    if requested.is_none() && request.may_skip && planner.view.excerpt.is_authored(run) {
+        planner.records = RangeFinder::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
     }
     planner.hide_idle_lanes();
+    if planner.level == DetailLevel::Overview || planner.level == DetailLevel::Automatic && !planner.fits() {
+        (planner.view, planner.records, planner.level) = (whole, records, DetailLevel::Overview);
+        planner.hide_idle_lanes();
+        planner.choose_overview(&chooser);
+    }
     if planner.view.axis == Axis::Story && (request.may_skip || planner.content().marks.len() <= EXPORT_MARKS_MAX) {
         planner.fit_story_axis()
     } else {
@@ -204,6 +229,7 @@ struct Planner<'a> {
     request: FigureRequest,
     view: DiagramView,
     records: Range<RecordId>,
+    level: DetailLevel,
 }
 
 impl Planner<'_> {
@@ -229,7 +255,7 @@ impl Planner<'_> {
     fn lane_spacings(&self) -> [f32; 2] {
         // A wider figure is taller too, or its arrows would be flat.
         let total = (self.view.width * 0.27).clamp(210.0, 290.0);
-        let preferred = (total / self.lanes().all.len().saturating_sub(1).max(1) as f32).min(total * 0.45);
+        let preferred = (total / self.lanes().count().saturating_sub(1).max(1) as f32).min(total * 0.45);
         if self.has_clocks() { [preferred.max(76.0), 62.0] } else { [preferred.max(58.0), 44.0] }
     }
 
@@ -242,19 +268,20 @@ impl Planner<'_> {
     /// The canvases to try, best first. The last one is the largest.
     fn canvases(&self) -> Vec<Canvas> {
         let (width, [_, spacing_min]) = (self.view.width, self.lane_spacings());
-        let row_min = height_for(self.lanes().all.len(), spacing_min);
+        let row_min = row_height(&self.lanes(), &self.view, spacing_min);
         let canvas = |width: f32, rows: u8, label_room: LabelRoom| Canvas { width, rows, label_room, fill: FILL_MAX };
-        let own_rows = if self.view.orientation == Orientation::Down || !self.has_clocks() || self.request.may_skip {
-            1
-        } else {
-            ROWS_MAX
+        let own_rows = match self.level {
+            _ if self.view.orientation == Orientation::Down => 1,
+            DetailLevel::Overview => ROWS_MAX,
+            DetailLevel::Summary if self.has_clocks() || self.request.may_skip => ROWS_MAX,
+            _ => 1,
         };
         match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => {
                 let widths = SLIDE_ZOOMS.map(|zoom| width * zoom);
-                let preferred = widths
-                    .into_iter()
-                    .filter(|&width| self.slide_room(width) >= height_for(self.lanes().all.len(), spacing_min + 8.0));
+                let preferred = widths.into_iter().filter(|&width| {
+                    self.slide_room(width) >= row_height(&self.lanes(), &self.view, spacing_min + 8.0)
+                });
                 let mut all: Vec<Canvas> = preferred
                     .map(|width| Canvas { fill: FILL_PREFERRED, ..canvas(width, 1, LabelRoom::Readable) })
                     .collect();
@@ -272,9 +299,10 @@ impl Planner<'_> {
             }
             FigureSize::Preset(preset) => {
                 let on_page = ((HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX) / row_min).max(1.0) as u8;
-                let rows_max = match self.request.may_skip {
-                    true if self.view.excerpt.has_story(self.run) && !self.has_clocks() => on_page.min(STORY_ROWS_MAX),
-                    false if self.has_clocks() => ROWS_MAX,
+                let summary_px = SUMMARY_PX_MAX[usize::from(!self.view.excerpt.is_authored(self.run))];
+                let rows_max = match self.level {
+                    DetailLevel::Automatic if !self.has_clocks() => on_page.min((summary_px / width) as u8),
+                    DetailLevel::Summary if self.has_clocks() => ROWS_MAX,
                     _ => on_page,
                 };
                 (1..=rows_max)
@@ -283,7 +311,17 @@ impl Planner<'_> {
                     .collect()
             }
             FigureSize::FixedWidth => (1..=own_rows)
-                .map(|rows| canvas(width, rows, if self.request.may_skip { LabelRoom::Tight } else { LabelRoom::Bare }))
+                .map(|rows| {
+                    canvas(
+                        width,
+                        rows,
+                        if self.request.may_skip || self.view.is_overview() {
+                            LabelRoom::Tight
+                        } else {
+                            LabelRoom::Bare
+                        },
+                    )
+                })
                 .collect(),
             FigureSize::Growing => vec![canvas(width, 1, LabelRoom::Bare)],
         }
@@ -305,23 +343,45 @@ impl Planner<'_> {
         })
     }
 
-    fn fit_story_axis(mut self) -> DiagramView {
-        let mut canvases = self.canvases();
-        let mut canvas = self.first_fitting(&canvases);
-        if canvas.is_none() && self.request.may_skip {
-            self.view.hides_faint = true;
-            canvas = self.first_fitting(&canvases);
-            if canvas.is_none() {
-                self.cut_to_fit(Canvas { label_room: LabelRoom::Readable, ..canvases[canvases.len() - 1] });
-                self.hide_idle_lanes();
-                canvas = self.first_fitting(&canvases);
+    fn fits(&self) -> bool {
+        self.first_fitting(&self.canvases()).is_some()
+    }
+
+    /// Takes the overview that gives up least and still fits, or else the smallest.
+    fn choose_overview(&mut self, chooser: &DetailChooser<'_>) {
+        let base = self.view.clone();
+        if chooser.may_only_fold(&base) {
+            self.view = chooser.overview(&base, Compression::Folds);
+            if self.first_fitting(&self.canvases()).is_some_and(|canvas| canvas.rows == 1) {
+                return;
             }
         }
-        let canvas = canvas.or_else(|| canvases.pop()).expect("there is always at least one canvas");
+        for compression in [Compression::Outlines, Compression::Numbers, Compression::Bars] {
+            self.view = chooser.overview(&base, compression);
+            if self.request.size == FigureSize::Growing || self.fits() {
+                return;
+            }
+        }
+    }
+
+    /// The best canvas that fits. A story that is too long for a page goes on below it.
+    fn canvas(&self) -> Canvas {
+        let mut canvases = self.canvases();
+        let largest = canvases[canvases.len() - 1];
+        if self.request.may_skip
+            && matches!(self.request.size, FigureSize::Preset(FigurePreset::Column | FigurePreset::Page))
+        {
+            canvases.extend((largest.rows + 1..=ROWS_MAX).map(|rows| Canvas { rows, ..largest }));
+        }
+        self.first_fitting(&canvases).unwrap_or(largest)
+    }
+
+    fn fit_story_axis(mut self) -> DiagramView {
+        let canvas = self.canvas();
         (self.view.width, self.view.rows) = (canvas.width, canvas.rows);
         let content = self.content();
         let mut spacing = Spacing::new(self.run, self.index, &self.view, &content, None);
-        if self.request.size == FigureSize::Growing && self.has_clocks() {
+        if self.request.size == FigureSize::Growing && (self.has_clocks() || self.view.is_overview()) {
             let missing = spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&content.lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
@@ -332,44 +392,6 @@ impl Planner<'_> {
         self.view
     }
 
-    /// Keeps as much around the anchors as fits on a canvas. A run without steps keeps all its bands if it can.
-    fn cut_to_fit(&mut self, canvas: Canvas) {
-        let content = self.content();
-        if content.marks.is_empty() {
-            return;
-        }
-        let cutter = Cutter::new(self.run, self.index, &content);
-        let anchors = cutter.anchors(&self.view.excerpt);
-        // A mark needs at least a few pixels, so more context than this never fits.
-        let context_max = (canvas.width as usize * usize::from(canvas.rows) / 3).min(2 * content.marks.len());
-        let contexts: Vec<usize> = (0..=context_max).collect();
-        let has_story = self.view.excerpt.has_story(self.run);
-        for keeps_bands in [true, false].into_iter().filter(|keeps_bands| !(*keeps_bands && has_story)) {
-            self.view.excerpt.keeps_bands = keeps_bands;
-            let mut fits = |context: usize| {
-                (self.records, self.view.excerpt.skips) = cutter.cut(&anchors, context);
-                self.first_fitting(&[canvas]).is_some()
-            };
-            let context = contexts.partition_point(|&context| fits(context)).saturating_sub(1);
-            if fits(context) && context >= CONTEXT_MIN {
-                break;
-            }
-        }
-        // A step that is no mark, such as a partition, may lie beyond the marks that are kept.
-        let steps = &self.view.excerpt.events;
-        let units = |event: &super::KeyEvent| self.index.units(Axis::Story, self.run.trace(), event.id);
-        let splits: Vec<f64> = steps.iter().map(units).collect();
-        for event in steps {
-            self.records = self.records.start.min(event.id)..self.records.end.max(event.id + 1);
-        }
-        for at in splits {
-            if let Some(i) = self.view.excerpt.skips.iter().position(|&(from, to)| from < at && at < to) {
-                let (from, to) = self.view.excerpt.skips[i];
-                self.view.excerpt.skips.splice(i..=i, [(from, at), (at, to)]);
-            }
-        }
-    }
-
     fn grow_axis(&mut self, px: f32) {
         let length =
             if self.view.orientation == Orientation::Down { &mut self.view.height } else { &mut self.view.width };
@@ -377,11 +399,10 @@ impl Planner<'_> {
     }
 
     fn set_height(&mut self) {
-        let ([spacing, spacing_min], lanes, rows) =
-            (self.lane_spacings(), self.lanes().all.len(), f32::from(self.view.rows));
-        let view = &mut self.view;
-        let height = |spacing: f32| rows * height_for(lanes, spacing) + FOOTER_PX;
-        view.height = match self.request.size {
+        let ([spacing, spacing_min], lanes, rows) = (self.lane_spacings(), self.lanes(), f32::from(self.view.rows));
+        let view = &self.view;
+        let height = |spacing: f32| rows * row_height(&lanes, view, spacing) + FOOTER_PX;
+        self.view.height = match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => view.width * 9.0 / 16.0,
             FigureSize::Preset(preset) => {
                 let page = HEIGHT_MAX_MM * view.width / preset.width_mm();

@@ -1,14 +1,15 @@
 //! What a view needs to know about a whole run before it plays: its lanes and the spacing of its axis.
 
-use super::KeyEvent;
+use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
-use crate::layout::{EXPORT_MARKS_MAX, axis_length, visible_records};
+use crate::layout::{EXPORT_MARKS_MAX, axis_length};
+use crate::overview::Compression;
 use crate::scale::{LabelRoom, Spacing};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
-use std::ops::Range;
+use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
 /// On screen, users act on idle lanes too. So they are hidden only if there are more lanes than this.
@@ -17,6 +18,12 @@ const UNCROWDED_LANES_MAX: usize = 5;
 const SCROLLING_SLACK: f32 = 1.2;
 /// A run that is at most this much too long for readable words is shown whole anyway.
 const CROWDING_MAX: f32 = 1.7;
+/// A summary that is more crowded than this gives way to the overview.
+const SUMMARY_CROWDING_MAX: f32 = 1.15;
+/// A summary that fits on an axis of this length scrolls on a shorter one, so that a phone shows what a laptop does.
+const LAPTOP_AXIS_PX: f32 = 850.0;
+/// No screen has room for more marks.
+const SUMMARY_MARKS_MAX: usize = 1_000;
 
 /// How a run is shown on screen.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,30 +40,100 @@ pub struct Framing {
 
 impl Framing {
     /// Frames a run that has been simulated to its end, for a view with the size, detail and steps of `view`.
-    pub fn of(run: &Run, index: &DiagramIndex, mut view: DiagramView) -> Framing {
-        let records = 0..run.trace().len();
-        view.lit = run.cited_records();
-        let expanded = groups_to_expand(run, index, &view, &records);
-        view.expanded = view.expanded_after_toggling(&expanded);
-        let mut content = Content::select(run, index, &view, records.clone(), EXPORT_MARKS_MAX);
-        if content.lanes.all.len() > UNCROWDED_LANES_MAX && view.folded && !run.scenario().lab.capabilities().drawing {
-            view.left_out = idle_lanes(run, index, &view, &content);
-            content = Content::select(run, index, &view, records, EXPORT_MARKS_MAX);
-        }
-        let axis_px = axis_length(&content.lanes, &view);
-        let scale = (view.axis == Axis::Story).then(|| {
-            let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
-            spacing.set_rows(axis_px, false);
-            let readable = spacing.length_min(LabelRoom::Readable);
-            let fits = spacing.length_min(LabelRoom::Bare) <= axis_px && readable <= CROWDING_MAX * axis_px.max(600.0);
-            let mut scale = spacing.fit(if fits { axis_px } else { readable * SCROLLING_SLACK });
-            // The run may grow while this framing is in use.
-            scale.records.end = RecordId::MAX;
-            Rc::new(scale)
-        });
-        let order = index.lane_order(run.names().len(), &[]);
-        Framing { scale, axis_px: axis_px.into(), order, idle_lanes: view.left_out, expanded }
+    pub fn of(run: &Run, index: &DiagramIndex, view: DiagramView) -> Framing {
+        Framing::with_detail(
+            run,
+            index,
+            view,
+            &Rc::new(Story::of(run)),
+            &DetailRequest::new(DetailLevel::Summary, Vec::new()),
+        )
     }
+
+    /// Like [`Framing::of`], but it may be an overview of the run's story.
+    pub fn with_detail(
+        run: &Run,
+        index: &DiagramIndex,
+        mut view: DiagramView,
+        story: &Rc<Story>,
+        request: &DetailRequest,
+    ) -> Framing {
+        let chooser = DetailChooser { run, index, story, request };
+        (view.lit, view.scale) = (run.cited_records(), None);
+        let expanded = chooser.groups_to_expand(&view);
+        view.expanded = view.expanded_after_toggling(&expanded);
+        let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
+        let level = chooser.level(&view);
+        let is_crowded = content.lanes.count() > UNCROWDED_LANES_MAX;
+        if is_crowded && view.folded && !run.scenario().lab.capabilities().drawing {
+            view.left_out = idle_lanes(run, index, &view, &content);
+        }
+        let has_own_order = !view.order.is_empty();
+        let summary = match level {
+            DetailLevel::Summary => Some(Candidate::new(&chooser, view.clone())),
+            DetailLevel::Automatic if content.marks.len() <= SUMMARY_MARKS_MAX => {
+                Some(Candidate::new(&chooser, view.clone())).filter(Candidate::is_clear_summary)
+            }
+            _ => None,
+        };
+        let chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
+        let scale = (view.axis == Axis::Story).then(|| Rc::new(chosen.scale()));
+        let order = index.lane_order(run.names().len(), if has_own_order { &[] } else { &chosen.view.order });
+        Framing { scale, axis_px: chosen.axis_px.into(), order, idle_lanes: view.left_out, expanded }
+    }
+}
+
+/// One way to show a run, with the room that it needs.
+struct Candidate {
+    view: DiagramView,
+    spacing: Spacing,
+    axis_px: f32,
+}
+
+impl Candidate {
+    fn new(&DetailChooser { run, index, .. }: &DetailChooser<'_>, view: DiagramView) -> Candidate {
+        let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
+        let axis_px = axis_length(&content.lanes, &view);
+        let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
+        spacing.set_rows(axis_px, false);
+        Candidate { view, spacing, axis_px }
+    }
+
+    fn fits(&self, label_room: LabelRoom) -> bool {
+        self.spacing.length_min(label_room) <= self.axis_px
+    }
+
+    fn is_clear_summary(&self) -> bool {
+        let length = self.axis_px.max(LAPTOP_AXIS_PX);
+        self.spacing.length_min(LabelRoom::Tight) <= length
+            && self.spacing.length_min(LabelRoom::Readable) <= SUMMARY_CROWDING_MAX * length
+    }
+
+    fn scale(&self) -> AxisScale {
+        let readable = self.spacing.length_min(LabelRoom::Readable);
+        let is_legible = self.view.is_overview() || readable <= CROWDING_MAX * self.axis_px.max(600.0);
+        let slack = if self.view.is_overview() { 1.0 } else { SCROLLING_SLACK };
+        let mut scale =
+            self.spacing.fit(if self.fits(LabelRoom::Bare) && is_legible { self.axis_px } else { readable * slack });
+        // The run may grow while this framing is in use.
+        scale.records.end = RecordId::MAX;
+        scale
+    }
+}
+
+/// The overview that gives up least and still fits. If none does, one that scrolls.
+fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate {
+    let candidate = |compression| Candidate::new(chooser, chooser.overview(view, compression));
+    let attempts = [
+        (Compression::Folds, LabelRoom::Readable),
+        (Compression::Outlines, LabelRoom::Tight),
+        (Compression::Numbers, LabelRoom::Tight),
+        (Compression::Bars, LabelRoom::Bare),
+    ];
+    let mut attempts = attempts.into_iter().skip(usize::from(!chooser.may_only_fold(view)));
+    let fitting =
+        attempts.find_map(|(compression, room)| Some(candidate(compression)).filter(|tried| tried.fits(room)));
+    fitting.unwrap_or_else(|| candidate(Compression::Outlines))
 }
 
 impl DiagramView {
@@ -67,55 +144,12 @@ impl DiagramView {
     }
 }
 
-/// Gives a view of the story axis a scale for its range and its width.
-pub(crate) fn with_scale(run: &Run, index: &DiagramIndex, mut view: DiagramView) -> DiagramView {
-    let (first, end) = visible_records(run.trace(), index, &view);
-    let content = Content::select(run, index, &view, first..end, usize::MAX);
-    let (mut spacing, length) = (Spacing::new(run, index, &view, &content, None), axis_length(&content.lanes, &view));
-    spacing.set_rows(length, false);
-    view.set_scale(spacing.fit(length));
-    view
-}
-
 impl DiagramView {
     /// Shows all of a scale.
     pub(crate) fn set_scale(&mut self, scale: AxisScale) {
         (self.from, self.to) = scale.range();
         self.scale = Some(Rc::new(scale));
     }
-}
-
-/// The groups whose members have a story of their own: one fails, a partition divides them, or a step names one.
-pub(super) fn groups_to_expand(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    records: &Range<RecordId>,
-) -> Vec<NodeId> {
-    let trace = run.trace();
-    let has_story = |members: &[NodeId]| {
-        let affects = |&id: &RecordId| match run.action_of(id) {
-            Some(Action::Partition(sides)) => sides.iter().any(|side| {
-                let inside = members.iter().filter(|member| side.contains(member)).count();
-                inside > 0 && inside < members.len()
-            }),
-            _ => members.contains(&trace.record(id).node),
-        };
-        let is_named = |event: &KeyEvent| members.iter().any(|&member| event.names(run, member));
-        let is_outside_request =
-            |id: RecordId| trace.record(id).kind == RecordKind::Request && !members.contains(&trace.record(id).node);
-        index.changes().iter().filter(|&&id| id < records.end).any(affects)
-            || view.excerpt.events.iter().any(is_named)
-            || !index.landmarks().iter().copied().any(is_outside_request)
-    };
-    index
-        .hints
-        .run
-        .groups
-        .iter()
-        .filter(|group| has_story(&group.members))
-        .filter_map(|group| group.members.first().copied())
-        .collect()
 }
 
 /// The processes that have no part in some content. Empty if that applies to all.
@@ -133,11 +167,11 @@ pub(super) fn idle_lanes(run: &Run, index: &DiagramIndex, view: &DiagramView, co
     }
     for (lane, is_active) in content.lanes.all.iter().zip(&mut is_active) {
         // A process that holds a lock or is down matters even if it does nothing.
-        let bands = index.hints.bands(lane.band_slot, &content.records).iter().filter_map(|start| start.band.as_ref());
+        let bands = index.hints.lane_bands(lane, &content.records).iter().filter_map(|start| start.band.as_ref());
         *is_active |= lane.is_thin || bands.into_iter().any(|band| band.hue != Hue::Grey);
     }
     let is_idle = |&node: &NodeId| {
-        content.lanes.of_node(node).is_none_or(|lane| !is_active[lane])
+        content.lanes.of_node(node).is_none_or(|lane| !is_active[content.lanes.tracks_from(lane)].contains(&true))
             && !view.excerpt.events.iter().any(|event| event.concerns(run, node))
     };
     (0..run.names().len() as NodeId).filter(is_idle).collect()

@@ -1,9 +1,10 @@
-//! Which part of a run a figure shows: its steps with their causes, and as much around them as there is room for.
+//! Which part of a run a figure shows: its steps with their causes and effects.
 
 use super::{KeyEvent, ResolvedSteps};
+use crate::DiagramIndex;
 use crate::content::Content;
-use crate::{Axis, DiagramIndex};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_spec::RuleKind;
 use lightcone_trace::causality::step_input;
 use lightcone_trace::{NONE, RecordId, RecordKind};
@@ -19,10 +20,8 @@ const NEGLIGIBLE_MARKS: usize = 6;
 const PRELUDE_DELAYS: f64 = 8.0;
 /// Marks closer than this many message delays are probably joined by hidden messages.
 const BUSY_DELAYS: f64 = 2.6;
-/// A skip leaves out at least this many marks.
-const SKIP_MARKS_MIN: usize = 5;
 
-/// The key events of a view, and what it skips to have room for them.
+/// The key events of a view.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Highlights {
     pub events: Vec<KeyEvent>,
@@ -30,16 +29,15 @@ pub struct Highlights {
     pub numbered: bool,
     /// The liveness rule that the run violates if it continues.
     pub eventual_violation: Option<&'static str>,
-    /// Open intervals in axis units, in order.
+    /// Figures skip nothing. This and `keeps_bands` remain for code outside this repository.
     pub skips: Vec<(f64, f64)>,
-    /// Whether a skip leaves out only marks and arrows, and still shows the bands.
     pub keeps_bands: bool,
 }
 
 impl Highlights {
-    /// The key events among some records, with nothing skipped.
-    pub(super) fn among(run: &Run, index: &DiagramIndex, records: &Range<RecordId>) -> Highlights {
-        let mut events = ResolvedSteps::of(run).with_violation(run).events;
+    /// The key events among some records.
+    pub(super) fn among(run: &Run, index: &DiagramIndex, story: &Story, records: &Range<RecordId>) -> Highlights {
+        let mut events = ResolvedSteps::with_story(run, story).events;
         events.retain(|KeyEvent { id, step }| step.figure && !index.excludes(*id) && records.contains(id));
         Highlights { events, numbered: true, eventual_violation: eventual_violation(run), ..Highlights::default() }
     }
@@ -55,9 +53,10 @@ impl Highlights {
         self.skips.get(next).copied().filter(|&(from, _)| from < units)
     }
 
-    /// Whether there are steps other than the violation, which every figure has.
-    pub(super) fn has_story(&self, run: &Run) -> bool {
-        self.events.iter().any(|event| run.trace().record(event.id).kind != RecordKind::Violation)
+    /// Whether an author has chosen the steps.
+    pub(super) fn is_authored(&self, run: &Run) -> bool {
+        !self.events.iter().any(KeyEvent::is_automatic)
+            && self.events.iter().any(|event| run.trace().record(event.id).kind != RecordKind::Violation)
     }
 }
 
@@ -73,8 +72,8 @@ fn eventual_violation(run: &Run) -> Option<&'static str> {
     switches.find(|switch| switch.scenario == id && switch.sort == RuleKind::Liveness).map(|switch| switch.rule)
 }
 
-/// Finds good places to cut the marks of a run.
-pub(super) struct Cutter<'a> {
+/// Finds quiet places before an author's first step and after the last.
+pub(super) struct RangeFinder<'a> {
     run: &'a Run,
     index: &'a DiagramIndex,
     content: &'a Content,
@@ -82,8 +81,8 @@ pub(super) struct Cutter<'a> {
     severed: Vec<u32>,
 }
 
-impl<'a> Cutter<'a> {
-    pub(super) fn new(run: &'a Run, index: &'a DiagramIndex, content: &'a Content) -> Cutter<'a> {
+impl<'a> RangeFinder<'a> {
+    pub(super) fn new(run: &'a Run, index: &'a DiagramIndex, content: &'a Content) -> RangeFinder<'a> {
         let mut changes = vec![0_i32; content.marks.len() + 2];
         for drawn in &content.arrows {
             let after = |id: RecordId| content.marks.partition_point(|mark| mark.step.start <= id);
@@ -99,7 +98,7 @@ impl<'a> Cutter<'a> {
             let is_busy = (pause_us as f64) < BUSY_DELAYS * index.story_unit();
             2 * open.max(0) as u32 + if pause_us == 0 { 1_000 } else { u32::from(is_busy) }
         };
-        Cutter { run, index, content, severed: (0..=content.marks.len()).map(count).collect() }
+        RangeFinder { run, index, content, severed: (0..=content.marks.len()).map(count).collect() }
     }
 
     /// The first mark that belongs to a record's step or to a later one.
@@ -150,48 +149,5 @@ impl<'a> Cutter<'a> {
             trace.count_until(time(end - 1)).max(last.id + 1)
         };
         from..to
-    }
-
-    /// The marks that a figure must not skip: its steps, or else the start, the faults and the end.
-    pub(super) fn anchors(&self, highlights: &Highlights) -> Vec<usize> {
-        let mut ids: Vec<RecordId> = highlights.events.iter().map(|event| event.id).collect();
-        if !highlights.has_story(self.run) {
-            let faults = self.index.changes().iter().copied().filter(|id| self.content.records.contains(id)).take(6);
-            ids.extend(faults.chain(self.run.cited_records().into_iter().rev().take(2)));
-            ids.extend(
-                [self.content.marks.first(), self.content.marks.last()].into_iter().flatten().map(|mark| mark.id),
-            );
-        }
-        ids.sort_unstable();
-        ids.into_iter().map(|id| self.mark_at(id)).collect()
-    }
-
-    /// The records and the skips that leave about `context` marks before each anchor, and fewer after it.
-    pub(super) fn cut(&self, anchors: &[usize], context: usize) -> (Range<RecordId>, Vec<(f64, f64)>) {
-        let (trace, marks) = (self.run.trace(), &self.content.marks);
-        let mut kept: Vec<Range<usize>> = Vec::new();
-        for &anchor in anchors {
-            // What comes before a step is its cause, and says more than what follows. Only the start is different.
-            let after = if anchor == 0 { context } else { context / 2 };
-            let start = self.best_cut(anchor.saturating_sub(context)..=anchor.saturating_sub(context / 2)).unwrap_or(0);
-            let end = self.best_cut((anchor + 1 + after / 2..=anchor + 1 + after).rev()).unwrap_or(marks.len());
-            match kept.last_mut() {
-                Some(last) if start < last.end + SKIP_MARKS_MIN => last.end = last.end.max(end),
-                _ => kept.push(start..end),
-            }
-        }
-        // Whole instants, so that every step of a process and every key event stays complete.
-        let time = |mark: usize| trace.record(marks[mark].id).at_us;
-        let spans: Vec<Range<RecordId>> =
-            kept.iter().map(|kept| trace.first_at(time(kept.start))..trace.count_until(time(kept.end - 1))).collect();
-        let units = |id: RecordId| self.index.units(Axis::Story, trace, id);
-        let skips = spans
-            .windows(2)
-            .filter(|pair| pair[0].end < pair[1].start)
-            .map(|pair| (units(pair[0].end - 1), units(pair[1].start)));
-        let (all, last) = (&self.content.records, spans.len() - 1);
-        let start = if kept[0].start == 0 { all.start } else { spans[0].start };
-        let end = if kept[last].end == marks.len() { all.end } else { spans[last].end };
-        (start..end, skips.collect())
     }
 }

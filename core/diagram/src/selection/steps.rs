@@ -1,7 +1,9 @@
 //! Finds a scenario's steps in its run.
 
+use lightcone_base::format::shorten;
 use lightcone_engine::Run;
-use lightcone_engine::event_ref::find_step_event;
+use lightcone_engine::event_ref::{EventRef, find_step_event};
+use lightcone_engine::story::Story;
 use lightcone_scenario::Step;
 use lightcone_trace::{NONE, NodeId, RecordId, RecordKind};
 
@@ -13,6 +15,25 @@ pub struct KeyEvent {
 }
 
 impl KeyEvent {
+    /// It has no reference to its event, because making one reads the whole trace.
+    pub(crate) fn automatic(id: RecordId, text: &str) -> KeyEvent {
+        KeyEvent { id, step: Step { event: String::new(), says: text.into(), notes: String::new(), figure: true } }
+    }
+
+    /// Whether the step comes from the run's episodes, and not from an author.
+    pub fn is_automatic(&self) -> bool {
+        self.step.event.is_empty()
+    }
+
+    /// The step as a scenario stores it.
+    pub fn to_stored(&self, run: &Run) -> Step {
+        if !self.is_automatic() {
+            return self.step.clone();
+        }
+        let says = shorten(&self.step.says, Step::TEXT_CHARS_MAX - 1);
+        Step { event: EventRef::to_record(run, self.id).to_string(), says, ..self.step.clone() }
+    }
+
     /// Whether the event happens at a process, is a loss on the way to it, or has a sentence that names it.
     pub fn concerns(&self, run: &Run, node: NodeId) -> bool {
         let record = run.trace().record(self.id);
@@ -59,6 +80,19 @@ impl ResolvedSteps {
         resolved
     }
 
+    /// The steps that every part of Lightcone shows: an author's, or else those of the story.
+    pub fn with_story(run: &Run, story: &Story) -> ResolvedSteps {
+        let mut resolved = ResolvedSteps::of(run);
+        let from_us = if resolved.events.is_empty() { Some(0) } else { run.scenario().automatic_steps_from_us() };
+        let from = from_us.map_or(RecordId::MAX, |us| run.trace().first_at(us));
+        for step in story.steps.iter().filter(|step| step.first >= from) {
+            if let Err(position) = resolved.events.binary_search_by_key(&step.first, |event| event.id) {
+                resolved.events.insert(position, KeyEvent::automatic(step.first, &step.text));
+            }
+        }
+        resolved.with_violation(run)
+    }
+
     /// Adds the run's first violation, unless a step already describes one.
     pub fn with_violation(mut self, run: &Run) -> ResolvedSteps {
         let violations = run.violations();
@@ -73,6 +107,16 @@ impl ResolvedSteps {
             self.events.insert(self.count_before(first.id), KeyEvent { id: first.id, step });
         }
         self
+    }
+
+    /// The record at which to stop for each step: an author's event, or as much of an automatic step as precedes the next.
+    pub fn stops(&self, story: &Story) -> Vec<RecordId> {
+        let stop = |(i, event): (usize, &KeyEvent)| {
+            let end =
+                story.step_at(event.id).filter(|_| event.is_automatic()).map_or(event.id, |step| story.steps[step].end);
+            self.events.get(i + 1).map_or(end, |next| end.min(next.id - 1))
+        };
+        self.events.iter().enumerate().map(stop).collect()
     }
 
     /// The number of steps before a record.

@@ -1,0 +1,290 @@
+//! What an overview draws of each step of a story: its arrows, only the featured ones, a bar, or a folded column.
+
+use crate::index::sent_messages;
+use crate::{AxisScale, DiagramIndex, DiagramView};
+use lightcone_engine::Run;
+use lightcone_engine::story::{Story, StoryStep};
+use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
+use lightcone_trace::hints::Hue;
+use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// A repetition of more episodes than this opens only as far as their featured records.
+const OPEN_EPISODES_MAX: usize = 6;
+
+/// How much room the steps that are not open give up, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Compression {
+    /// Only repetition is folded.
+    Folds,
+    /// Rounds are bars, beside the featured arrows.
+    Outlines,
+    /// The same, but headings get no room.
+    Numbers,
+    /// Whole episodes are bars.
+    Bars,
+}
+
+/// How one step is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum StepDetail {
+    Arrows,
+    Outline,
+    Bars,
+    Folded,
+}
+
+/// The part of the axis that belongs to a step.
+#[derive(Clone, Debug)]
+pub(crate) struct Section {
+    pub(crate) first: RecordId,
+    /// The end of its outcome. A folded column ends before the next step.
+    pub(crate) last: RecordId,
+    pub(crate) heading: String,
+    /// "214 ms", or "3.4 to 8.4 s".
+    pub(crate) time: String,
+    pub(crate) detail: StepDetail,
+    /// Whether it was asked to be open, which gives it a frame.
+    pub(crate) is_open: bool,
+}
+
+/// A closed round of messages.
+#[derive(Clone, Debug)]
+pub(crate) struct Bar {
+    pub(crate) members: Vec<NodeId>,
+    pub(crate) hue: Hue,
+}
+
+#[derive(Debug)]
+pub(crate) struct OverviewPlan {
+    pub(crate) story: Rc<Story>,
+    pub(crate) compression: Compression,
+    /// One for each of the story's steps.
+    pub(crate) sections: Vec<Section>,
+    /// What may be drawn, sorted. A frame then costs nothing for the rest.
+    pub(crate) records: Vec<RecordId>,
+    messages: Vec<MessageId>,
+    /// By deciding record.
+    pub(crate) bars: BTreeMap<RecordId, Bar>,
+}
+
+impl PartialEq for OverviewPlan {
+    fn eq(&self, other: &OverviewPlan) -> bool {
+        (&self.story.steps, self.compression, &self.records) == (&other.story.steps, other.compression, &other.records)
+    }
+}
+
+/// What the records of an episode add up to.
+#[derive(Clone, Default)]
+struct Traffic {
+    members: Vec<NodeId>,
+    featured_arrows: usize,
+    /// The colour of the first featured arrow.
+    hue: Option<Hue>,
+}
+
+impl OverviewPlan {
+    /// `open` has positions among the story's steps.
+    pub(crate) fn new(
+        run: &Run,
+        index: &DiagramIndex,
+        story: &Rc<Story>,
+        compression: Compression,
+        open: &[usize],
+    ) -> OverviewPlan {
+        let section = |(i, step): (usize, &StoryStep)| {
+            let is_open = open.contains(&i);
+            let detail = match compression {
+                _ if step.is_folded && !is_open => StepDetail::Folded,
+                _ if step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX && has_outline(story, step) => {
+                    StepDetail::Outline
+                }
+                Compression::Outlines | Compression::Numbers if !is_open => StepDetail::Outline,
+                Compression::Bars if !is_open => StepDetail::Bars,
+                _ => StepDetail::Arrows,
+            };
+            let next = story.steps.get(i + 1).filter(|_| step.is_folded);
+            let last = next.map_or(step.end, |next| step.end.min(next.first - 1));
+            let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
+            let time = format_times(from_us, if is_open || step.is_folded { to_us } else { from_us });
+            Section { first: step.first, last, heading: step.heading.clone(), time, detail, is_open }
+        };
+        let mut plan = OverviewPlan {
+            story: Rc::clone(story),
+            compression,
+            sections: story.steps.iter().enumerate().map(section).collect(),
+            records: Vec::new(),
+            messages: Vec::new(),
+            bars: BTreeMap::new(),
+        };
+        plan.add_bars(run, index);
+        (0..run.trace().len()).for_each(|id| plan.add_record(run, index, id));
+        for list in [&mut plan.records, &mut plan.messages] {
+            list.sort_unstable();
+            list.dedup();
+        }
+        plan
+    }
+
+    /// An arrow is as prominent as either of its ends.
+    fn prominence(&self, run: &Run, id: RecordId) -> Prominence {
+        let (log, record) = (&self.story.log, run.trace().record(id));
+        let ends_arrow = matches!(record.kind, RecordKind::Receive | RecordKind::Drop);
+        if ends_arrow { log.prominence(id).max(log.prominence(record.cause)) } else { log.prominence(id) }
+    }
+
+    fn traffic(&self, run: &Run, index: &DiagramIndex) -> Vec<Traffic> {
+        let log = &self.story.log;
+        let mut all = vec![Traffic::default(); log.episodes().len()];
+        for id in 0..log.record_count() {
+            let (Some(episode), record) = (log.owner(id), run.trace().record(id)) else { continue };
+            let traffic = &mut all[episode as usize];
+            if matches!(record.kind, RecordKind::Send | RecordKind::Receive) && !traffic.members.contains(&record.node)
+            {
+                traffic.members.push(record.node);
+            }
+            if record.kind == RecordKind::Receive && self.prominence(run, id) == Prominence::Featured {
+                traffic.featured_arrows += 1;
+                traffic.hue.get_or_insert_with(|| index.message_hue(record.message));
+            }
+        }
+        all
+    }
+
+    fn add_bars(&mut self, run: &Run, index: &DiagramIndex) {
+        let mut traffic = self.traffic(run, index);
+        for (step, section) in self.story.steps.iter().zip(&self.sections) {
+            for &id in &step.episodes {
+                let episode = self.story.log.episode(id);
+                let Some(bar) = bar_for(run, episode, std::mem::take(&mut traffic[id as usize]), section.detail) else {
+                    continue;
+                };
+                self.records.push(episode.deciding);
+                self.bars
+                    .entry(episode.deciding)
+                    .and_modify(|shared| shared.members.extend(&bar.members))
+                    .or_insert(bar);
+            }
+        }
+    }
+
+    fn add_record(&mut self, run: &Run, index: &DiagramIndex, id: RecordId) {
+        let (record, prominence) = (run.trace().record(id), self.prominence(run, id));
+        let is_message = matches!(record.kind, RecordKind::Send | RecordKind::Receive | RecordKind::Drop);
+        let detail = match self.story.step_of(id) {
+            Some(step) => self.sections[step].detail,
+            None if self.compression == Compression::Folds && self.fold_at(id).is_none() => StepDetail::Arrows,
+            None => return,
+        };
+        let is_drawn = match detail {
+            StepDetail::Arrows => prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id),
+            StepDetail::Bars if is_message && self.bar_of(id).is_some() => false,
+            StepDetail::Outline | StepDetail::Bars => prominence == Prominence::Featured,
+            StepDetail::Folded => false,
+        };
+        if !is_drawn {
+            return;
+        }
+        self.records.push(id);
+        if record.kind == RecordKind::Send {
+            let is_wanted = |message: &MessageId| {
+                prominence > Prominence::Ordinary
+                    || index.hints.message(*message).is_some_and(|hint| hint.bookkeeping.is_none())
+            };
+            self.messages.extend(sent_messages(record).filter(is_wanted));
+        } else if is_message && record.message != NONE {
+            self.records.push(record.cause);
+            self.messages.push(record.message);
+        }
+    }
+
+    /// The deciding record of the bar that stands for a record's episode.
+    pub(crate) fn bar_of(&self, id: RecordId) -> Option<RecordId> {
+        let log = &self.story.log;
+        Some(log.episode(log.owner(id)?).deciding).filter(|deciding| self.bars.contains_key(deciding))
+    }
+
+    pub(crate) fn shows(&self, id: RecordId) -> bool {
+        self.records.binary_search(&id).is_ok()
+    }
+
+    pub(crate) fn shows_message(&self, id: MessageId) -> bool {
+        self.messages.binary_search(&id).is_ok()
+    }
+
+    pub(crate) fn is_featured(&self, id: RecordId) -> bool {
+        self.story.log.prominence(id) == Prominence::Featured
+    }
+
+    /// The section of a record's episode.
+    pub(crate) fn section_of(&self, id: RecordId) -> Option<&Section> {
+        self.story.step_of(id).map(|step| &self.sections[step])
+    }
+
+    /// The folded column that a record lies in.
+    pub(crate) fn fold_at(&self, id: RecordId) -> Option<&Section> {
+        Some(&self.sections[self.story.step_at(id)?])
+            .filter(|section| section.detail == StepDetail::Folded && id <= section.last)
+    }
+}
+
+fn has_outline(story: &Story, step: &StoryStep) -> bool {
+    let is_featured =
+        |id| story.log.prominence(id) == Prominence::Featured && story.step_of(id) == story.step_of(step.first);
+    step.episodes.iter().any(|&episode| story.log.episode(episode).round.is_some())
+        || (step.first..=step.end).any(is_featured)
+}
+
+fn bar_for(run: &Run, episode: &Episode, mut traffic: Traffic, detail: StepDetail) -> Option<Bar> {
+    let node = Some(run.trace().record(episode.deciding).node).filter(|node| *node != NO_NODE)?;
+    let is_fault = *episode.kind == EpisodeKind::ACTION && episode.deciding == episode.first;
+    let hue = match detail {
+        _ if is_fault => None,
+        StepDetail::Outline => episode.round,
+        StepDetail::Bars => episode.round.or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
+        StepDetail::Arrows | StepDetail::Folded => None,
+    };
+    if detail == StepDetail::Outline && traffic.featured_arrows > 0 {
+        // The arrows already show the client's part.
+        traffic.members.retain(|&member| run.role(member) == run.role(node));
+    }
+    Some(Bar { hue: hue?, members: traffic.members })
+}
+
+/// A time or a range, to two or three digits.
+fn format_times(from_us: u64, to_us: u64) -> String {
+    let (unit, unit_us, step_us) = match to_us {
+        ..10_000 => ("ms", 1_000, 100),
+        10_000..1_000_000 => ("ms", 1_000, 1_000),
+        1_000_000..10_000_000 => ("s", 1_000_000, 10_000),
+        _ => ("s", 1_000_000, 100_000),
+    };
+    let rounded = |us: u64| lightcone_base::json::millis_text((us + step_us / 2) / step_us * step_us * 1_000 / unit_us);
+    let (from, to) = (rounded(from_us), rounded(to_us));
+    if from == to { format!("{from} {unit}") } else { format!("{from} to {to} {unit}") }
+}
+
+impl DiagramView {
+    /// A view cannot gain fields, so the plan travels with the scale that was made for it.
+    pub(crate) fn overview(&self) -> Option<&Rc<OverviewPlan>> {
+        self.scale.as_ref()?.overview.as_ref()
+    }
+
+    pub fn is_overview(&self) -> bool {
+        self.overview().is_some()
+    }
+}
+
+impl AxisScale {
+    pub fn is_overview(&self) -> bool {
+        self.overview.is_some()
+    }
+
+    /// If a record is closed in this overview, the record that stands for it: that of its bar, or the first of its step.
+    pub fn representative(&self, id: RecordId) -> Option<RecordId> {
+        let plan = self.overview.as_ref().filter(|plan| !plan.shows(id) || plan.bars.contains_key(&id))?;
+        let section = plan.section_of(id).filter(|section| section.detail != StepDetail::Arrows)?;
+        Some(plan.bar_of(id).unwrap_or(section.first))
+    }
+}

@@ -1,0 +1,332 @@
+//! Collects what needs room along the axis: marks, bands, arrows and headings.
+
+use crate::content::{Content, Transmission};
+use crate::font::text_width;
+use crate::index::BandStart;
+use crate::overview::{Compression, OverviewPlan, StepDetail};
+use crate::painter::{self, BAND_FONT, BAR_WIDTH, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT};
+use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use lightcone_engine::Run;
+use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
+use lightcone_trace::{RecordId, RecordKind};
+
+/// A silence becomes a column if it lasts this many message delays, and this share of the picture's time.
+pub(super) const SILENCE_DELAYS_MIN: f64 = 8.0;
+pub(super) const SILENCE_SHARE_MIN: f64 = 0.12;
+/// A band or a label never claims more room than this.
+const WORD_PX_MAX: f32 = 130.0;
+/// With ample room, even a band with a single letter is this wide.
+const AMPLE_BAND_PX: f32 = 52.0;
+/// Room around the word of a band, and beside a column's heading for a step's number.
+pub(super) const WORD_PADDING: f32 = 15.0;
+pub(super) const HEADING_PADDING: f32 = 36.0;
+/// The room for a step's number in an overview, and after its heading.
+const NUMBER_PX: f32 = 22.0;
+const HEADING_GAP: f32 = 10.0;
+/// The least width of a folded column with its heading and without, and its share of spare room.
+const FOLD_PX: [f32; 2] = [120.0, 44.0];
+const FOLD_STRETCH: f32 = 5.0;
+/// The least width of one message delay in an open step, and its share of spare room.
+const OPEN_DELAY_PX: f32 = 24.0;
+const OPEN_STRETCH: f32 = 8.0;
+
+/// The start of a band, or the end of one.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct BandNeed {
+    /// The room that its word needs, for each [`LabelRoom`].
+    pub(super) word_px: [f32; 4],
+    pub(super) is_solid: bool,
+}
+
+/// Something that has a position on the axis.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Item {
+    pub(super) id: RecordId,
+    pub(super) at_us: u64,
+    pub(super) units: f64,
+    pub(super) lane: Option<usize>,
+    /// Half the width of its mark; 0 if it has none.
+    pub(super) half_width: f32,
+    /// The width of the chips that follow it.
+    pub(super) trail: f32,
+    pub(super) is_attached: bool,
+    /// Whether it comes after the earlier items of its instant, instead of lining up with them.
+    pub(super) is_sequential: bool,
+    /// Whether a row may start here without cutting a step or an arrow.
+    pub(super) allows_break: bool,
+    /// The first and the last lane of its bar.
+    pub(super) bar: Option<[usize; 2]>,
+    pub(super) clock_px: f32,
+    pub(super) heading_px: f32,
+    pub(super) band: Option<BandNeed>,
+    /// The item that sent the arrow that ends here, and the first and last gap between lanes that the arrow crosses.
+    pub(super) arrow: Option<(usize, [usize; 2])>,
+    /// The room that the arrow's label needs, if it is the one to carry it.
+    pub(super) label_px: f32,
+    /// The interval before it, if it is the first item of its instant.
+    pub(super) interval: Interval,
+    /// How far the chips of the previous instant reach into that interval.
+    pub(super) overhang: f32,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Interval {
+    #[default]
+    Timed,
+    Silence,
+    /// A silence that the user wants to see at its true length.
+    Expanded,
+    /// In an overview: at least `px` wide, with a share of the spare room.
+    Elastic {
+        px: f32,
+        stretch: f32,
+    },
+}
+
+/// Collects the items of a view.
+pub(super) struct Collector<'a> {
+    pub(super) run: &'a Run,
+    pub(super) index: &'a DiagramIndex,
+    pub(super) view: &'a DiagramView,
+    pub(super) content: &'a Content,
+    pub(super) items: Vec<Item>,
+}
+
+impl Collector<'_> {
+    /// The extent of a text along the axis.
+    fn extent(&self, width: f32, size: f32) -> f32 {
+        if self.view.orientation == Orientation::Down { size + 4.0 } else { width }
+    }
+
+    fn item(&self, id: RecordId) -> Item {
+        let trace = self.run.trace();
+        Item { id, at_us: trace.record(id).at_us, units: self.index.units(Axis::Story, trace, id), ..Item::default() }
+    }
+
+    pub(super) fn add_marks(&mut self) {
+        let mut host = 0;
+        for mark in &self.content.marks {
+            let width = mark
+                .chip
+                .as_deref()
+                .map_or(MARK_SPACING, |text| self.extent(painter::chip_width(text), 27.0) + CHIP_GAP);
+            let width = if mark.bar.is_some() { width.max(BAR_WIDTH + CHIP_GAP) } else { width };
+            if mark.is_attached {
+                self.items[host].trail += width;
+            } else {
+                host = self.items.len();
+            }
+            let heading = mark.column.as_deref().filter(|_| self.view.folded && !self.view.is_overview());
+            self.items.push(Item {
+                lane: Some(mark.lane),
+                half_width: width / 2.0,
+                is_attached: mark.is_attached,
+                bar: mark.bar.as_ref().map(|(lanes, _)| [lanes[0], lanes[lanes.len() - 1]]),
+                clock_px: mark.clock.as_ref().map_or(0.0, |clock| self.extent(clock.width(), clock.size) + 7.0),
+                heading_px: heading
+                    .map_or(0.0, |text| self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)),
+                ..self.item(mark.id)
+            });
+        }
+    }
+
+    /// Adds the start of each step of an overview, and the end of each folded column.
+    pub(super) fn add_sections(&mut self, plan: &OverviewPlan) {
+        for section in plan.sections.iter().filter(|section| self.content.records.contains(&section.first)) {
+            let width =
+                text_width(&section.heading, SMALL_FONT, true).max(text_width(&section.time, SMALL_FONT, false));
+            let has_number = self.view.excerpt.has(section.first);
+            let has_heading = plan.compression < Compression::Numbers || section.is_open;
+            let text_px = if has_heading { self.extent(width, 0.0) + HEADING_GAP } else { 0.0 };
+            let heading_px = text_px + if has_number { NUMBER_PX } else { 0.0 };
+            self.items.push(Item { heading_px, is_sequential: true, allows_break: true, ..self.item(section.first) });
+            if section.detail == StepDetail::Folded && self.content.records.contains(&section.last) {
+                self.items.push(Item { is_sequential: true, ..self.item(section.last) });
+            }
+        }
+    }
+
+    /// Adds the changes of a lane's band, and returns the band that the lane starts with.
+    pub(super) fn add_bands(&mut self, lane: usize) -> BandNeed {
+        let (records, trace, row) = (&self.content.records, self.run.trace(), &self.content.lanes.all[lane]);
+        let starts = if row.is_thin { &[] } else { self.index.hints.lane_bands(row, records) };
+        let time = |start: &BandStart| trace.record(start.record).at_us;
+        let first_us = self.content.marks.first().map_or(0, |mark| trace.record(mark.id).at_us);
+        let (mut first_band, mut seen) = (BandNeed::default(), Vec::<&String>::new());
+        for (n, start) in starts.iter().enumerate() {
+            let (previous, next) = (starts[..n].last(), starts.get(n + 1));
+            let fold = self.view.overview().and_then(|plan| plan.fold_at(start.record));
+            if let Some(fold) = fold {
+                // Inside the column, bands are to scale. Only those before and after it get room.
+                if previous.is_none_or(|previous| previous.record < fold.first) && records.contains(&fold.first) {
+                    self.items.push(Item {
+                        lane: Some(lane),
+                        band: Some(BandNeed::default()),
+                        ..self.item(fold.first)
+                    });
+                }
+                continue;
+            }
+            let keeps_instants = row.track.is_some() && time(start) > 0;
+            let lasts =
+                next.is_none_or(|next| keeps_instants || time(next) > time(start) && !self.is_within_bar(start, next));
+            let band = start.band.as_deref().filter(|_| lasts);
+            let word = band.and_then(|band| band.wordings.get(band.wordings.len() / 2));
+            // A lane's last state is part of the outcome, even if the lane has had it before.
+            let is_new = word.is_some_and(|word| !seen.contains(&word) || next.is_none() && seen.last() != Some(&word));
+            let mut need = band.map(|band| band_need(band, is_new, self.view.shares_marks())).unwrap_or_default();
+            if keeps_instants && band.is_some() {
+                need.word_px = need.word_px.map(|px| px.max(BAND_FONT + WORD_PADDING));
+            }
+            if self.view.is_overview() && next.is_none() && band.is_some_and(|band| band.hue != Hue::Grey) {
+                need.word_px[2] = need.word_px[3];
+            }
+            if start.record < records.start || time(start) == 0 && first_us > 0 {
+                first_band = BandNeed { word_px: need.word_px.map(|px| px.min(need.word_px[2])), ..need };
+            } else {
+                let is_sequential = keeps_instants && previous.is_some_and(|previous| time(previous) == time(start));
+                self.items.push(Item { lane: Some(lane), band: Some(need), is_sequential, ..self.item(start.record) });
+            }
+            seen.extend(word.filter(|_| is_new));
+        }
+        first_band
+    }
+
+    /// Whether a band begins and ends in one closed round, as that of a candidate does.
+    fn is_within_bar(&self, start: &BandStart, next: &BandStart) -> bool {
+        let Some(plan) = self.view.overview() else { return false };
+        let bar = plan.bar_of(start.record).filter(|bar| plan.bar_of(next.record) == Some(*bar));
+        bar.is_some_and(|bar| plan.bars[&bar].members.contains(&self.run.trace().record(start.record).node))
+    }
+
+    /// Decides how each interval is scaled.
+    pub(super) fn classify_intervals(&mut self) {
+        let Some((first, last)) = self.items.first().zip(self.items.last()) else { return };
+        let span_us = (last.at_us - first.at_us) as f64;
+        let silence_us = (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
+        // Going backwards, the earliest start of an arrow that ends later.
+        let mut earliest_sender = usize::MAX;
+        for i in (1..self.items.len()).rev() {
+            earliest_sender = self.items[i].arrow.map_or(earliest_sender, |(sender, _)| sender.min(earliest_sender));
+            let (before, item) = (&self.items[i - 1], &self.items[i]);
+            let previous = self.items[..i].iter().rev().take(64).take_while(|other| other.at_us == before.at_us);
+            let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
+            let is_expanded = || {
+                let mut gaps = self.index.folds(before.units, item.units).iter();
+                gaps.any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
+            };
+            self.items[i].interval = if let Some(plan) = self.view.overview() {
+                self.elastic_interval(plan, before, item)
+            } else if item.at_us > before.at_us && is_expanded() {
+                Interval::Expanded
+            } else if (item.at_us - before.at_us) as f64 >= silence_us && earliest_sender >= i {
+                Interval::Silence
+            } else {
+                Interval::Timed
+            };
+            self.items[i].overhang = overhang;
+            self.items[i].allows_break &= earliest_sender >= i;
+        }
+    }
+
+    fn elastic_interval(&self, plan: &OverviewPlan, before: &Item, item: &Item) -> Interval {
+        let (us, log) = ((item.at_us - before.at_us) as f32, &plan.story.log);
+        let delays = (us / self.index.story_unit() as f32).min(1.5);
+        let (px, stretch) = match plan.section_of(item.id) {
+            _ if let Some(fold) = plan.fold_at(item.id).filter(|fold| fold.first < item.id) => {
+                let [from_us, to_us] = [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
+                let share = if to_us > from_us { us / (to_us - from_us) as f32 } else { 1.0 };
+                (share * FOLD_PX[usize::from(plan.compression >= Compression::Numbers)], share * FOLD_STRETCH)
+            }
+            _ if item.allows_break => (MARK_SPACING, 1.0),
+            Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
+                (OPEN_DELAY_PX * delays, OPEN_STRETCH * delays)
+            }
+            Some(section) if section.detail == StepDetail::Arrows => (0.0, delays),
+            _ if item.arrow.is_some() => (0.0, 0.5 * delays),
+            _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
+            _ => (4.0 * delays, 0.7 * delays),
+        };
+        Interval::Elastic { px, stretch }
+    }
+
+    /// Adds what has a position but no mark: losses, partitions and violations.
+    pub(super) fn add_network_events(&mut self) {
+        let trace = self.run.trace();
+        let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
+        let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);
+        let cuts = self
+            .index
+            .changes()
+            .iter()
+            .copied()
+            .filter(|&id| matches!(trace.record(id).kind, RecordKind::Partition | RecordKind::Heal));
+        let steps =
+            self.view.excerpt.events.iter().map(|event| event.id).filter(|&id| self.content.mark_of(id).is_none());
+        for id in losses.chain(cuts).chain(steps).chain(self.index.violations().iter().copied()) {
+            if self.content.records.contains(&id) {
+                self.items.push(self.item(id));
+            }
+        }
+    }
+
+    fn item_of(&self, id: RecordId) -> Option<usize> {
+        let id = self.content.mark_of(id).map_or(id, |mark| self.content.marks[mark].id);
+        let first = self.items.partition_point(|item| item.id < id);
+        let mut same = self.items[first..].iter().take_while(|item| item.id == id);
+        Some(first + same.position(|item| item.band.is_none() && !item.is_sequential)?)
+    }
+
+    /// Ties the end of each arrow to its start, and gives the first arrow of each round room for the label.
+    pub(super) fn link_arrows(&mut self) {
+        let mut rounds: Vec<(&Transmission, u64)> = Vec::new();
+        let trace = self.run.trace();
+        for drawn in &self.content.arrows {
+            let (Some(from), Some(to)) = (self.item_of(drawn.arrow.origin), self.item_of(drawn.arrow.end)) else {
+                continue;
+            };
+            let (sent_us, ended_us) = (trace.record(drawn.arrow.origin).at_us, trace.record(drawn.arrow.end).at_us);
+            rounds.retain(|(_, until_us)| *until_us >= sent_us);
+            let is_same = |other: &Transmission| {
+                other.hint.wordings == drawn.hint.wordings
+                    && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
+            };
+            let width = match &drawn.hint.wordings {
+                _ if rounds.iter().any(|(other, _)| is_same(other)) => 0.0,
+                Some(wordings) => {
+                    wordings.get(wordings.len() / 2).map_or(0.0, |text| text_width(text, LABEL_FONT, true))
+                }
+                None => text_width(&self.run.message_label(drawn.arrow.message), LABEL_FONT, true),
+            };
+            rounds.push((drawn, ended_us));
+            let share = if drawn.hint.stroke == Stroke::Faint { 0.7 } else { 1.0 };
+            let [a, b] = drawn.lanes;
+            let label_px =
+                if width > 0.0 { share * (self.extent(width, LABEL_FONT).min(WORD_PX_MAX) + 12.0) } else { 0.0 };
+            (self.items[to].arrow, self.items[to].label_px) = (Some((from.min(to), [a.min(b), a.max(b)])), label_px);
+        }
+    }
+}
+
+fn band_need(band: &BandHint, is_new: bool, draws_boxes: bool) -> BandNeed {
+    let width = |position: usize| {
+        band.wordings
+            .get(position)
+            .map_or(0.0, |word| text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING)
+    };
+    let (long, short) = (width(0), width(band.wordings.len() / 2));
+    if band.shape == BandShape::Solid && draws_boxes {
+        // A box reaches beyond its first and last record.
+        return BandNeed { word_px: [short, short, long, long].map(|px| px - WORD_PADDING), is_solid: true };
+    }
+    let (is_idle, once) = (band.hue == Hue::Grey, if is_new { short } else { 0.0 });
+    BandNeed {
+        word_px: [
+            0.0,
+            if is_idle { 0.0 } else { once },
+            if is_idle { once } else { short },
+            if is_idle { short } else { long.max(AMPLE_BAND_PX) },
+        ],
+        is_solid: false,
+    }
+}

@@ -1,0 +1,122 @@
+//! The choice between a summary and an overview, and what both the screen and figures do to make an overview.
+
+use super::KeyEvent;
+use crate::lanes::Lanes;
+use crate::overview::{Compression, OverviewPlan};
+use crate::{AxisScale, DiagramIndex, DiagramView};
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+/// How much a view that hides bookkeeping shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DetailLevel {
+    /// The summary if it fits, and otherwise the overview.
+    #[default]
+    Automatic,
+    Summary,
+    Overview,
+}
+
+/// A level of detail, and the steps that are open in an overview.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DetailRequest {
+    pub level: DetailLevel,
+    /// Each step by one of its records.
+    pub open: Vec<RecordId>,
+}
+
+impl DetailRequest {
+    pub fn new(level: DetailLevel, open: Vec<RecordId>) -> DetailRequest {
+        DetailRequest { level, open }
+    }
+}
+
+pub(super) struct DetailChooser<'a> {
+    pub(super) run: &'a Run,
+    pub(super) index: &'a DiagramIndex,
+    pub(super) story: &'a Rc<Story>,
+    pub(super) request: &'a DetailRequest,
+}
+
+impl DetailChooser<'_> {
+    /// The requested level, unless the story leaves no choice.
+    pub(super) fn level(&self, view: &DiagramView) -> DetailLevel {
+        let hints = &self.index.hints;
+        match self.request.level {
+            _ if !view.folded || self.story.steps.is_empty() => DetailLevel::Summary,
+            DetailLevel::Automatic if view.axis != crate::Axis::Story || self.index.filter().is_some() => {
+                DetailLevel::Summary
+            }
+            // Each event matters there, so only repetition could be left out.
+            DetailLevel::Automatic if hints.run.features_clocks && !self.has_repetition() => DetailLevel::Summary,
+            DetailLevel::Automatic if hints.groups_need_overview && self.groups_to_expand(view).is_empty() => {
+                DetailLevel::Overview
+            }
+            level => level,
+        }
+    }
+
+    fn has_repetition(&self) -> bool {
+        self.story.steps.iter().any(|step| step.is_folded)
+    }
+
+    /// Whether folding the repetition may be enough.
+    pub(super) fn may_only_fold(&self, view: &DiagramView) -> bool {
+        self.has_repetition() && self.level(view) == DetailLevel::Automatic
+    }
+
+    /// The overview for a view, without a fitted scale.
+    pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
+        let step = |&id: &RecordId| self.story.step_of(id).or(self.story.step_at(id));
+        let open: Vec<usize> = self.request.open.iter().filter_map(step).collect();
+        let plan = OverviewPlan::new(self.run, self.index, self.story, compression, &open);
+        let scale = AxisScale::unfitted(plan, self.index.hints.tracks.rows());
+        let mut view = DiagramView { scale: Some(Rc::new(scale)), ..view.clone() };
+        let is_grouped = || Lanes::of(self.run, self.index, &view).all.iter().any(|lane| lane.is_group);
+        if self.index.hints.groups_need_overview && view.order.is_empty() && is_grouped() {
+            // With the group between its clients, fewer arrows cross a lane.
+            let clients = self.clients_of(&self.index.hints.run.groups[0].members);
+            view.order = clients.iter().copied().take(clients.len() / 2).collect();
+        }
+        view
+    }
+
+    /// The processes outside a group that get requests.
+    fn clients_of(&self, members: &[NodeId]) -> BTreeSet<NodeId> {
+        let records = self.index.landmarks().iter().map(|&id| self.run.trace().record(id));
+        let requests = records.filter(|record| record.kind == RecordKind::Request);
+        requests.map(|record| record.node).filter(|node| !members.contains(node)).collect()
+    }
+
+    /// The groups whose members have a story of their own, each by its first member.
+    pub(super) fn groups_to_expand(&self, view: &DiagramView) -> Vec<NodeId> {
+        let groups = self.index.hints.run.groups.iter().filter(|group| self.is_about(&group.members, view));
+        groups.filter_map(|group| group.members.first().copied()).collect()
+    }
+
+    /// Whether one of them fails, a partition divides them, an author names one, or the lab has something to tell of them.
+    fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
+        let affects = |&id: &RecordId| match self.run.action_of(id) {
+            Some(Action::Partition(sides)) => sides.iter().any(|side| {
+                let inside = members.iter().filter(|member| side.contains(member)).count();
+                inside > 0 && inside < members.len()
+            }),
+            _ => members.contains(&self.run.trace().record(id).node),
+        };
+        let is_named =
+            |event: &KeyEvent| !event.is_automatic() && members.iter().any(|&member| event.names(self.run, member));
+        let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);
+        // Where the members are the lab's subject, only clients that compete take the story away from them.
+        let clients_min = if self.index.hints.groups_need_overview { 2 } else { 1 };
+        self.index.changes().iter().any(affects)
+            || view.excerpt.events.iter().any(is_named)
+            || !view.excerpt.is_authored(self.run)
+                && told.any(|&episode| self.story.log.episode(episode).kind.expands_group)
+            || self.clients_of(members).len() < clients_min
+    }
+}
