@@ -11,9 +11,10 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{
-    self, Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation, RecordFilter,
-    ResolvedSteps, fit_figure, is_dense, lay_out, svg,
+    self, Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize,
+    Orientation, RecordFilter, ResolvedSteps, fit_story_figure, is_dense, lay_out, svg,
 };
+use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::export::picture::{caption_words, lay_out_with_caption, tex, typst};
 use lightcone_core::export::{ExportFormat, ExportSource, selected_records};
@@ -37,6 +38,7 @@ const LABELS: [ClockLabels; 5] =
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Detail {
+    Overview,
     Summary,
     All,
 }
@@ -68,9 +70,12 @@ pub(crate) struct Options {
     /// Clocks to show beside the events [default: depends on the lab]
     #[arg(long, value_parser = one_of(["none", "lamport", "vector", "both", "own"], LABELS), help_heading = "Appearance")]
     labels: Option<ClockLabels>,
-    /// A summary hides bookkeeping [default: all, or summary with --preset]
-    #[arg(long, value_parser = one_of(["summary", "all"], [Detail::Summary, Detail::All]), help_heading = "Appearance")]
+    /// A summary hides bookkeeping; an overview also closes rounds into bars [default: all, or what fits a --preset]
+    #[arg(long, value_parser = one_of(["overview", "summary", "all"], [Detail::Overview, Detail::Summary, Detail::All]), help_heading = "Appearance")]
     detail: Option<Detail>,
+    /// Draw these steps of an overview with all their arrows, such as 2,5
+    #[arg(long = "open", value_name = "STEPS", value_delimiter = ',', value_parser = number(1, u32::MAX.into()), help_heading = "Appearance")]
+    open_steps: Vec<u64>,
     /// Colour theme
     #[arg(long, default_value = "light", value_parser = theme(), help_heading = "Appearance")]
     theme: Theme,
@@ -82,7 +87,7 @@ pub(crate) struct Options {
     #[arg(long, value_name = "DIR", default_value = "right", help_heading = "Appearance")]
     #[arg(value_parser = one_of(["right", "down"], [Orientation::Right, Orientation::Down]))]
     orientation: Orientation,
-    /// Add a caption with the lab, title, seed and steps
+    /// Add a caption with the lab, title, seed, steps and outcome
     #[arg(long, help_heading = "Appearance")]
     caption: bool,
     /// Animate an SVG or PNG for this many seconds
@@ -130,7 +135,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         return write_file(out, text.as_bytes());
     }
     let scene = build_scene(&run, &index, options)?;
-    let (theme, title) = (options.theme, run.scenario().name());
+    let (theme, title) = (options.theme, &Story::of(&run).title);
     let has_notes = run.scenario().steps.iter().any(|step| !step.notes.is_empty());
     if has_notes && format == ExportFormat::Svg && options.animation_seconds.is_none() {
         crate::terminal::warn("the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not");
@@ -156,7 +161,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 }
 
 fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Scene, Failure> {
-    let is_summary = options.detail.map_or(options.preset.is_some(), |detail| detail == Detail::Summary);
+    let detail = detail_request(run, options)?;
+    let is_summary =
+        options.detail.map_or(options.preset.is_some() || !detail.open.is_empty(), |detail| detail != Detail::All);
     // The timers of anysystem take seconds, and its messages milliseconds.
     let is_anysystem = run.scenario().lab.spec().program.is_some_and(|program| program.takes_any_request());
     let is_compressed = options.preset.is_some() || is_summary || is_anysystem;
@@ -174,7 +181,7 @@ fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Sce
         (None, None) => FigureSize::Growing,
     };
     let request = FigureRequest { size, range, may_skip: range.is_none(), shows_steps, has_caption: options.caption };
-    let view = fit_figure(run, index, base_view(run, index, axis, is_summary, options), request);
+    let view = fit_story_figure(run, index, base_view(run, index, axis, is_summary, options), request, &detail);
     let scene = if options.caption {
         lay_out_with_caption(run, index, view.clone(), &run.frame(), &caption_words(run, None))
     } else {
@@ -189,6 +196,30 @@ fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Sce
         warn(format!("{clocks} no room; use --axis story, or --from-ms and --to-ms to zoom in"));
     }
     Ok(scene)
+}
+
+fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure> {
+    let has_range = options.from_us.is_some() || options.to_us.is_some();
+    let level = match (options.detail, options.open_steps.is_empty()) {
+        (Some(Detail::Overview), _) | (None, false) => DetailLevel::Overview,
+        (Some(_), false) => {
+            return Err(input_error("--open: only an overview has closed steps; use --detail overview"));
+        }
+        (None, true) if !has_range => DetailLevel::Automatic,
+        _ => DetailLevel::Summary,
+    };
+    let mut steps = ResolvedSteps::with_story(run, &Story::of(run)).events;
+    steps.retain(|event| event.step.figure);
+    let record = |&number: &u64| {
+        let missing = || {
+            input_error(format!(
+                "--open: there is no step {number}; the figure has {}",
+                pluralize(steps.len() as u64, "step", "steps")
+            ))
+        };
+        steps.get(number as usize - 1).map(|event| event.id).ok_or_else(missing)
+    };
+    Ok(DetailRequest::new(level, options.open_steps.iter().map(record).collect::<Result<_, _>>()?))
 }
 
 /// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.

@@ -9,6 +9,8 @@ use crate::option_parsers::{millis, number};
 use crate::output::{ResultStream, Sink, check_outputs, is_stdout, print_styled, write_file};
 use crate::terminal::{self, Failure, input_error, print_message, show_progress, warn, write_stderr};
 use json::RecordStats;
+use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
+use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{RECORDS_MAX, Run};
 use lightcone_core::export::history;
 use lightcone_core::scenario::Scenario;
@@ -156,16 +158,27 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
     Ok(stats)
 }
 
+/// If the run has discarded its start, that is simulated again.
+fn story_and_steps(run: &Run) -> (Story, Vec<KeyEvent>) {
+    let mut start = if run.trace().first() > 0 { Run::new(run.scenario().clone()) } else { run.fork() };
+    start.seek(run.trace().len().min(Story::RECORDS_MAX));
+    start.discard_future();
+    let story = Story::of(&start);
+    let steps = ResolvedSteps::with_story(&start, &story).events;
+    (story, steps)
+}
+
 fn print_result(run: &Run, stats: &RecordStats, options: &Options, stream: ResultStream) -> Result<(), Failure> {
     let width = terminal::width();
     let diagram = if options.diagram { diagram::format_diagram(run, width) } else { String::new() };
+    let (story, steps) = story_and_steps(run);
     let human_readable = options.diagram || stream == ResultStream::Stderr || std::io::stdout().is_terminal();
     if human_readable && !options.json {
-        let text = diagram + &summary::format_summary(run, options, width);
+        let text = diagram + &summary::format_summary(run, &story, &steps, options, width);
         return if stream == ResultStream::Stdout { print_styled(&text) } else { stream.print(&text) };
     }
     write_stderr(&diagram);
-    stream.print(&(json::result_json(run, stats) + "\n"))?;
+    stream.print(&(json::result_json(run, stats, &story, &steps) + "\n"))?;
     for violation in run.violations() {
         print_message(format!("{} violated at event {}: {}", violation.rule, violation.id, violation.explain));
     }

@@ -52,13 +52,8 @@ impl Story {
     /// A story ends after this many records, which bounds its memory.
     pub const RECORDS_MAX: u32 = 200_000;
 
-    /// The story of the known records, up to the scenario's end.
+    /// The story of the known records, up to the scenario's end. The run must have discarded none.
     pub fn of(run: &Run) -> Story {
-        if run.trace().first() > 0 {
-            let mut replay = Run::new(run.scenario().clone());
-            replay.seek(run.trace().len().min(Story::RECORDS_MAX));
-            return Story::of(&replay);
-        }
         StoryBuilder::new(run).build(run)
     }
 

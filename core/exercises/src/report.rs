@@ -9,8 +9,9 @@ pub use figure::ReportFigures;
 use crate::document::{Document, SMALL_SIZE, TEXT_SIZE};
 use lightcone_base::json::millis_text;
 use lightcone_base::table::TextTable;
-use lightcone_diagram::tooltips;
+use lightcone_diagram::{ResolvedSteps, tooltips};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
 use lightcone_export::table;
 use lightcone_trace::{RecordId, RecordKind, causality};
@@ -101,15 +102,20 @@ pub struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// The user's title, or else the run's.
+    /// The user's title, or else the scenario's.
     pub fn title(&self) -> &str {
         Some(self.draft.title.trim()).filter(|title| !title.is_empty()).unwrap_or(self.run.scenario().name())
+    }
+
+    /// Like [`Report::title`], but a changed run has the title of its story.
+    fn heading(&self) -> String {
+        if self.draft.title.trim().is_empty() { Story::of(self.run).title } else { self.title().into() }
     }
 
     /// The report on A4 pages.
     pub fn pages(&self) -> Vec<Page> {
         let mut document = Document::default();
-        document.title(self.title());
+        document.title(&self.heading());
         document.paragraph(&self.draft.name, TEXT_SIZE, true);
         self.drawing.figures.iter().for_each(|figure| document.figure(figure));
         document.paragraph(&self.draft.caption, TEXT_SIZE, false);
@@ -143,7 +149,20 @@ impl Report<'_> {
 
     /// The tables that have rows.
     fn tables(&self) -> impl Iterator<Item = TextTable> {
-        self.lab_table().into_iter().chain([self.event_table()]).filter(|table| !table.rows.is_empty())
+        let tables = [Some(self.step_table()), self.lab_table(), Some(self.event_table())];
+        tables.into_iter().flatten().filter(|table| !table.rows.is_empty())
+    }
+
+    fn step_table(&self) -> TextTable {
+        let story = Story::of(self.run);
+        let steps = (1_u32..).zip(ResolvedSteps::with_story(self.run, &story).events);
+        let time = |id: RecordId| millis_text(self.run.trace().record(id).at_us);
+        TextTable {
+            title: "What happens".into(),
+            says: format!("At the end: {}", story.outcome),
+            columns: ["Step", "Time (ms)", "Description"].map(String::from).into(),
+            rows: steps.map(|(number, event)| vec![number.to_string(), time(event.id), event.step.says]).collect(),
+        }
     }
 
     /// The table that the lab's assignments ask for, at the end of the run.

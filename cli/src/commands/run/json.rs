@@ -1,7 +1,9 @@
 //! The result of a run for programs: one JSON object.
 
 use lightcone_core::base::json::{JsonObject, list, quote};
+use lightcone_core::diagram::KeyEvent;
 use lightcone_core::engine::Run;
+use lightcone_core::engine::story::Story;
 use lightcone_core::trace::{RecordId, RecordKind};
 use std::collections::BTreeSet;
 
@@ -27,7 +29,7 @@ impl RecordStats {
 }
 
 /// The whole object, on one line.
-pub(super) fn result_json(run: &Run, stats: &RecordStats) -> String {
+pub(super) fn result_json(run: &Run, stats: &RecordStats, story: &Story, steps: &[KeyEvent]) -> String {
     let scenario = run.scenario();
     let mut o = JsonObject::new();
     o.text("lab", scenario.lab.spec().id).raw("seed", &scenario.seed.to_string());
@@ -55,6 +57,11 @@ pub(super) fn result_json(run: &Run, stats: &RecordStats) -> String {
     );
     o.raw("metrics", &metrics_json(run, stats)).list("replies", stats.replies.iter().map(String::as_str));
     o.list("deliveries", stats.deliveries.iter().map(String::as_str));
+    o.list(
+        "steps",
+        steps.iter().map(|step| JsonObject::new().int("event", step.id).text("says", &step.step.says).end()),
+    );
+    o.text("outcome", &story.outcome);
     o.raw("state", &state_json(run)).end()
 }
 

@@ -1,16 +1,18 @@
-//! The result of a run for people: its size, its rules, and how to look at a violation.
+//! The result of a run for people: its size, its steps, its rules, and how to look at a violation.
 
 use super::Options;
 use crate::terminal::{BOLD, ERROR_STYLE, FAINT, SUCCESS_STYLE, escape_controls, shell_quote};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
+use lightcone_core::diagram::KeyEvent;
+use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{NOT_SETTLED, Run};
 use std::collections::BTreeMap;
 
 /// The summary, with ANSI styles, wrapped at `width` columns.
-pub(super) fn format_summary(run: &Run, options: &Options, width: usize) -> String {
+pub(super) fn format_summary(run: &Run, story: &Story, steps: &[KeyEvent], options: &Options, width: usize) -> String {
     let scenario = run.scenario();
-    let (title, lab) = (escape_controls(scenario.name()), scenario.lab.spec().id);
+    let (title, lab) = (escape_controls(&story.title), scenario.lab.spec().id);
     let mut lines = vec![
         format!("{BOLD}{title}{BOLD:#} ({lab}, seed {})", scenario.seed),
         format!(
@@ -22,6 +24,8 @@ pub(super) fn format_summary(run: &Run, options: &Options, width: usize) -> Stri
         ),
         String::new(),
     ];
+    lines.extend((1..).zip(steps).map(|(number, step)| format!("{number}. {}", escape_controls(&step.step.says))));
+    lines.extend([escape_controls(&story.outcome), String::new()]);
     lines.extend(rule_lines(run));
     let wrapping =
         textwrap::Options::new(width).subsequent_indent("  ").word_splitter(textwrap::WordSplitter::NoHyphenation);

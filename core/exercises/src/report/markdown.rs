@@ -14,7 +14,7 @@ impl Report<'_> {
         let mut files = vec![("report.md".to_string(), self.markdown())];
         for (number, figure) in (1..).zip(&self.drawing.figures) {
             let items = figure.items.iter().map(|item| SceneItem { part: None, ..item.clone() }).collect();
-            let picture = svg::write_plain(&Scene { items, ..figure.clone() }, Theme::Light, self.title());
+            let picture = svg::write_plain(&Scene { items, ..figure.clone() }, Theme::Light, &self.heading());
             files.push((format!("figure-{number}.svg"), picture));
         }
         files.push(("run.lightcone.json".into(), self.run.scenario().to_json()));
@@ -22,7 +22,7 @@ impl Report<'_> {
     }
 
     pub(super) fn markdown(&self) -> String {
-        let mut blocks = vec![format!("# {}", escape_markdown(self.title())), escape_markdown(&self.draft.name)];
+        let mut blocks = vec![format!("# {}", escape_markdown(&self.heading())), escape_markdown(&self.draft.name)];
         blocks.extend((1..=self.drawing.figures.len()).map(|n| format!("![Space-time diagram {n}](figure-{n}.svg)")));
         blocks.extend(self.draft.caption.lines().map(escape_markdown));
         blocks.push(escape_markdown(&self.drawing.extent));

@@ -3,8 +3,9 @@
 use lightcone_diagram::legend::{add_footer, wrap_text};
 use lightcone_diagram::scene::{Point, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::ColourRole;
-use lightcone_diagram::{DiagramIndex, DiagramView, FigurePreset, lay_out};
+use lightcone_diagram::{DiagramIndex, DiagramView, FigurePreset, lay_out, visible_records};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_trace::frame::Frame;
 
 /// Font size, line height and vertical padding, in pixels.
@@ -21,7 +22,7 @@ const STEP_GAP: f32 = 3.0;
 /// The share of a slide that the diagram keeps, however long the caption is.
 const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
 
-/// Lays out a view above its legend, its `caption` and the numbered sentences of its key events.
+/// Lays out a view above its legend, its `caption`, the numbered sentences of its steps, and the run's outcome.
 pub fn lay_out_with_caption(
     run: &Run,
     index: &DiagramIndex,
@@ -33,9 +34,14 @@ pub fn lay_out_with_caption(
     // A slide has a fixed height, so its steps stand in two columns.
     let is_slide = view.millimetres == Some(FigurePreset::Slide.width_mm());
     let steps: Vec<String> = view.excerpt.events.iter().map(|event| event.step.says.clone()).collect();
+    let outcome = closing_sentence(run, index, &view);
     let add_text = |scene: &mut Scene| {
         add_caption(scene, caption);
         add_steps(scene, &steps, if is_slide && steps.len() > 2 { 2 } else { 1 });
+        if let Some(outcome) = &outcome {
+            scene.height -= PADDING_BOTTOM - STEP_GAP;
+            add_caption(scene, outcome);
+        }
     };
     if is_slide {
         let mut text = Scene { width: view.width, ..Scene::default() };
@@ -48,14 +54,22 @@ pub fn lay_out_with_caption(
     scene
 }
 
+/// `None` if the view ends before the story does, or a built-in scenario's steps already close it.
+fn closing_sentence(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<String> {
+    let (scenario, story) = (run.scenario(), Story::of(run));
+    let is_prepared = scenario.steps.is_empty() && !scenario.effective_steps().is_empty();
+    let (_, end) = visible_records(run.trace(), index, view);
+    let reaches_end = story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
+    (reaches_end && !is_prepared && index.filter().is_none()).then_some(story.outcome)
+}
+
 /// The caption of a run: lab, scenario title, seed and an optional link.
 pub fn caption_words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
     let lab = scenario.lab.spec().title;
-    // The title alone would suggest the unmodified built-in scenario.
-    let changed = if scenario.is_changed() { ", modified" } else { "" };
-    let stop = if changed.is_empty() && scenario.title.ends_with(['.', '?', '!']) { "" } else { "." };
-    let title = if scenario.title.is_empty() { String::new() } else { format!(" {}{changed}{stop}", scenario.title) };
+    let title = Story::of(run).title;
+    let stop = if title.ends_with(['.', '?', '!']) { "" } else { "." };
+    let title = if title == lab { String::new() } else { format!(" {title}{stop}") };
     let link = link.map(|link| format!(" {link}")).unwrap_or_default();
     format!("{lab}.{title} Seed {}.{link}", scenario.seed)
 }
