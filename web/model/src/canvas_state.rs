@@ -1,6 +1,7 @@
 //! The last painted scene and the pointer's state, shared by the canvas and its neighbours.
 
 use crate::command::{Command, SessionCommand};
+use lightcone_core::diagram::AxisScale;
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::trace::RecordId;
 use std::cell::{Cell, RefCell};
@@ -10,6 +11,8 @@ use std::rc::Rc;
 #[derive(Clone, Default)]
 pub struct SceneRef {
     pub painted: Rc<RefCell<Scene>>,
+    /// The scale of the painted scene.
+    scale: Rc<RefCell<Option<Rc<AxisScale>>>>,
     pointer: Rc<PointerState>,
 }
 
@@ -27,10 +30,15 @@ impl SceneRef {
         self.cancel_drag();
     }
 
-    /// An event's position on the canvas, if it is in view.
+    pub(crate) fn set_scale(&self, scale: Option<Rc<AxisScale>>) {
+        self.scale.replace(scale);
+    }
+
+    /// An event's position on the canvas, if it is in view. One that an overview has closed is at its bar.
     pub fn locate(&self, id: RecordId) -> Option<Point> {
         let scene = self.painted.borrow();
-        let position = scene.position_of(id)?;
+        let position =
+            scene.position_of(id).or_else(|| scene.position_of(self.scale.borrow().as_ref()?.representative(id)?))?;
         scene.clip?.contains(position).then_some(position)
     }
 

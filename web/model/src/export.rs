@@ -11,8 +11,8 @@ use crate::share_link;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{
-    DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation, RecordFilter, axis_range,
-    figure_view, fit_figure, lay_out, svg, visible_records,
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
+    RecordFilter, axis_range, figure_view, fit_story_figure, lay_out, svg, visible_records,
 };
 use lightcone_core::engine::Run;
 use lightcone_core::export::picture::{caption_words, lay_out_with_caption, tex, typst};
@@ -68,6 +68,8 @@ pub struct ExportOptions {
     pub animated: bool,
     /// Keeps the speaker notes in the scenario that an SVG file contains.
     pub speaker_notes: bool,
+    /// A bit for each step that is open in an overview.
+    pub open_steps: u64,
 }
 
 impl ExportOptions {
@@ -84,6 +86,7 @@ impl ExportOptions {
             link: false,
             animated: false,
             speaker_notes: false,
+            open_steps: 0,
         }
     }
 
@@ -169,6 +172,8 @@ pub struct ExportPicture {
     pub scene: Scene,
     /// The times at its edges.
     pub range_us: (u64, u64),
+    /// How many steps can be opened. 0 unless it is an overview that is fitted to the export.
+    pub closable_steps: u32,
     source: ExportedRun,
 }
 
@@ -185,8 +190,7 @@ impl ExportedRun {
             // These must not depend on how far the user has played.
             ExportRange::Highlights | ExportRange::TrimmedHighlights | ExportRange::TimeRange => {
                 let mut run = s.completed_run();
-                // The figure has the same steps as the screen, even if they are automatic.
-                run.set_steps(s.steps_to_store());
+                run.extend(s.run().now_us());
                 Some(run)
             }
             ExportRange::WholeRun | ExportRange::CausalPast => s.is_in_the_past().then(|| s.run_at_latest_record()),
@@ -219,16 +223,20 @@ pub fn lay_out_picture(
         _ => fitted_view(s, run, index, options, screen_size),
     };
     let time = |units: f64| {
-        let scaled = view.scale.as_ref().map(|scale| scale.time_at(scale.px(units)));
+        let scaled =
+            view.scale.as_ref().filter(|_| view.axis == Axis::Story).map(|scale| scale.time_at(scale.px(units)));
         scaled.unwrap_or_else(|| index.us_at(view.axis, run.trace(), units)).clamp(0.0, s.end_us()) as u64
     };
     let range_us = if options.has_time_range() { options.range_us } else { (time(view.from), time(view.to)) };
+    let is_fitted = (options.size, options.range) != (None, ExportRange::Visible);
+    let closable_steps =
+        if view.is_overview() && is_fitted { u64::BITS.min(view.excerpt.events.len() as u32) } else { 0 };
     let scene = if options.caption {
         lay_out_with_caption(run, index, view, &run.frame(), &caption_words(run, link.filter(|_| options.link)))
     } else {
         lay_out(run, index, &view, &run.frame())
     };
-    ExportPicture { scene, range_us, source }
+    ExportPicture { scene, range_us, closable_steps, source }
 }
 
 impl ExportPicture {
@@ -306,7 +314,17 @@ fn fitted_view(
     let size = options.size.map_or(FigureSize::FixedWidth, FigureSize::Preset);
     let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
     let request = FigureRequest { may_skip: options.is_highlights(), has_caption: options.caption, ..story };
-    let mut view = fit_figure(run, index, base, request);
+    let level = match s.effective_detail() {
+        _ if s.is_overview() && !options.is_highlights() && index.filter().is_none() => DetailLevel::Overview,
+        level if options.is_highlights() => level,
+        _ => DetailLevel::Summary,
+    };
+    let fit = |open| fit_story_figure(run, index, base.clone(), request, &DetailRequest::new(level, open));
+    let mut view = fit(Vec::new());
+    if view.is_overview() && options.open_steps != 0 {
+        let open = (0..u64::BITS).zip(&view.excerpt.events).filter(|(bit, _)| options.open_steps >> bit & 1 == 1);
+        view = fit(open.map(|(_, event)| event.id).collect());
+    }
     view.excerpt.events.retain(|event| event.id < run.position());
     view
 }

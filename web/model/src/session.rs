@@ -9,6 +9,7 @@ mod drawing;
 mod framing;
 mod load_test;
 mod moments;
+mod overview;
 mod playback;
 mod presentation;
 mod program;
@@ -43,11 +44,9 @@ use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{BuiltinScenario, ClockLabels};
 use lightcone_core::trace::frame::{Frame, InFlightFrame, Panel, Status};
-use lightcone_core::trace::{
-    Action, MessageChange, MessageId, MessageSelector, PlannedAction, RecordId, RecordKind, causality,
-};
+use lightcone_core::trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind, causality};
 use playback::Playback;
-use state::{DetailLevel, Selection, Viewport};
+use state::{DetailSettings, Selection, Viewport};
 use std::cell::OnceCell;
 use time_sliced::Rebuild;
 use view_state::ViewState;
@@ -73,14 +72,14 @@ pub struct Session {
     is_open_ended: bool,
     playback: Playback,
     viewport: Viewport,
-    detail_level: DetailLevel,
+    detail_level: DetailSettings,
     selection: Selection,
     question: Option<OpenQuestion>,
     view_state: ViewState,
     framing: Option<framing::FramingState>,
-    story: story::Story,
-    /// The run's actions when its steps were last edited. Those steps need no automatic ones after them.
-    steps_edited_for: Option<Vec<PlannedAction>>,
+    forecast: Option<framing::Forecast>,
+    story: story::StoryState,
+    overview: overview::OverviewState,
 
     tree: BranchTree,
     undo_history: UndoHistory,
@@ -135,13 +134,14 @@ impl Session {
             is_open_ended: false,
             playback: Playback::new(until_us),
             viewport: Viewport::new(default_view),
-            detail_level: DetailLevel::new(labels),
+            detail_level: DetailSettings::new(labels),
             selection: Selection::default(),
             question: None,
             view_state: ViewState::default(),
             framing: None,
-            story: story::Story::default(),
-            steps_edited_for: None,
+            story: story::StoryState::default(),
+            forecast: None,
+            overview: overview::OverviewState::default(),
             tree: BranchTree::new(run.scenario(), builtin),
             undo_history: UndoHistory::default(),
             comparison: None,
@@ -573,8 +573,10 @@ impl Session {
         self.lab().spec().scenarios.iter().find(|b| Some(b.id) == self.builtin_id)
     }
 
+    /// The scenario's title or, for a changed run, one that says what happens.
     pub fn title(&self) -> String {
-        self.run.scenario().name().to_string()
+        let has_own = self.is_story_current() && !self.has_guide() && !self.is_guide_acting;
+        if has_own { &self.story.episodes.title } else { self.run.scenario().name() }.to_string()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::ui::controls::use_scroll_to_current_row;
 use crate::ui::screen::SectionProps;
-use lightcone_core::scenario::Step;
+use lightcone_core::scenario::{Step, TITLE_BYTES_MAX};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Section, Sheet};
@@ -29,6 +29,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         }
     };
     let content = html! { <>
+        if props.is_expanded { { render_title_editor(&s, on_command) } }
         if props.is_expanded && s.event_for_new_step().is_some() {
             { add_step_button(on_command) }
         } else if props.is_expanded {
@@ -44,6 +45,18 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
 
 pub(crate) fn add_step_button(on_command: &Callback<Command>) -> Html {
     html! { <button class="add-step" onclick={on_command.reform(|_| Command::EditSteps(StepEdit::Add))}>{ "Add step here" }</button> }
+}
+
+fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
+    let on_commit = |edit: fn(String) -> StepEdit| {
+        on_command.reform(move |text: String| Command::EditSteps(edit(text.replace('\n', " "))))
+    };
+    html! {
+        <div class="title-editor">
+            <TextArea name="Title" text={s.title()} chars_max={TITLE_BYTES_MAX / 4} placeholder="Title" on_commit={on_commit(StepEdit::SetTitle)} />
+            <TextArea name="Subtitle" text={s.subtitle().to_string()} chars_max={Step::TEXT_CHARS_MAX} placeholder="Subtitle" on_commit={on_commit(StepEdit::SetSubtitle)} />
+        </div>
+    }
 }
 
 fn render_editor(s: &Session, index: usize, step: &StoryStep, on_command: &Callback<Command>) -> Html {
@@ -117,7 +130,7 @@ pub(crate) fn CurrentStep(CurrentStepProps { model, has_why_link, on_command }: 
                 <i class="number">{ index + 1 }</i>
                 <p>{ &s.steps()[index].event.step.says }{ " " }if *has_why_link { <button class="link inline" onclick={why}>{ "Why?" }</button> }</p>
             } else {
-                <p>{ s.builtin().map_or(s.lab().spec().says, |builtin| builtin.watch) }</p>
+                <p>{ s.subtitle() }</p>
             }
         </section>
     }

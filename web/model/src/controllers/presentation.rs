@@ -163,8 +163,8 @@ fn go_to_run_slide(page: &mut Page, slide: SlideTarget) {
                     None => s.pause_at(0.0),
                 }
             }
-            SlideTarget::Last => match plan.steps.events.last() {
-                Some(last) => PlaybackTarget::after_event(&plan.run, last.id).jump(s),
+            SlideTarget::Last => match plan.last_stop() {
+                Some(last) => PlaybackTarget::after_event(&plan.run, last).jump(s),
                 None => {
                     s.handle(SessionCommand::SeekEdge { end: true });
                 }

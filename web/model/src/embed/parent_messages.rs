@@ -59,7 +59,9 @@ fn new_message(kind: &str) -> JsonObject {
 
 fn ready_message(s: &Session) -> String {
     let mut o = new_message("ready");
-    o.text("lab", s.lab().spec().id).text("title", &s.title()).text("version", env!("CARGO_PKG_VERSION"));
+    o.text("lab", s.lab().spec().id)
+        .text("title", s.run().scenario().name())
+        .text("version", env!("CARGO_PKG_VERSION"));
     o.end()
 }
 

@@ -121,6 +121,10 @@ impl Page {
         if self.store.read().has_length_changed(length) {
             self.store.change(|s| s.set_diagram_length(length));
         }
+        let has_guide = self.guide.player.is_some();
+        if self.store.read().has_guide() != has_guide {
+            self.store.change(|s| s.set_has_guide(has_guide));
+        }
         let is_reframed = self.store.read().needs_framing();
         if is_reframed {
             self.store.change(Session::update_framing);
@@ -133,6 +137,7 @@ impl Page {
         if !session.is_playing() {
             self.canvases.invalidate_diagram();
         }
+        self.canvases.scene.set_scale(view.scale);
         let moved = self.canvases.paint_diagram(scene, self.theme, zoom);
         self.platform.animate_cluster(session);
         if let Some(embedder) = &self.parent_page {

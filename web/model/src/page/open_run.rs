@@ -25,7 +25,7 @@ impl Page {
         session.set_diagram_length(self.diagram_length());
         self.guide.clear_animation_goal();
         (self.on_start_screen, self.url.awaits_program) = (false, false);
-        if session.title() != self.store.read().title() {
+        if session.run().scenario().name() != self.store.read().run().scenario().name() {
             self.screen.forget_views();
         }
         if self.mode == PageMode::Presentation {

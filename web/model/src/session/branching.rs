@@ -246,6 +246,8 @@ impl Session {
             let short = shorten(description.split(", ").next().unwrap_or(description), 40);
             self.fork(&format!("{short} at {} ms", millis_text(self.playback.view_us as u64)));
         }
+        self.overview.latest_action = Some(self.run.position());
+        self.continue_own_steps();
     }
 
     pub(super) fn fork(&mut self, name: &str) {

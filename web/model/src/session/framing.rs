@@ -1,13 +1,17 @@
 //! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
 
 use super::{ScenarioCacheKey, Session};
-use lightcone_core::diagram::{Axis, DefaultView, DiagramIndex, DiagramView, Framing, KeyEvent, Orientation};
+use lightcone_core::diagram::{
+    Axis, AxisScale, DefaultView, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, KeyEvent, Orientation,
+};
 use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::NodeId;
+use lightcone_core::trace::{NodeId, RecordId};
 
-/// A longer run is not simulated in advance. Its axis is linear, and scrolls.
-pub(super) const RECORDS_MAX: u32 = 4_000;
+/// A longer run is fitted only as an overview. Otherwise its axis is linear, and scrolls.
+const RECORDS_MAX: u32 = 4_000;
+/// A longer run is not simulated in advance. For a program, the lower limit applies.
+const OVERVIEW_RECORDS_MAX: u32 = 40_000;
 /// Playback continues past the end while messages are under way. The framing follows this many of them in a row.
 const OVERRUN_MESSAGES_MAX: usize = 8;
 
@@ -22,6 +26,7 @@ pub(super) struct FramingKey {
     orientation: Orientation,
     clocks: ClockLabels,
     is_summary: bool,
+    level: DetailLevel,
     is_comparing: bool,
     hidden_kinds: Vec<&'static str>,
     lanes: [Vec<NodeId>; 3],
@@ -33,12 +38,25 @@ pub(super) struct FramingState {
     key: FramingKey,
     /// `None` if the run is long, or is being compared.
     framing: Option<Framing>,
-    record_count: u32,
+    /// If it is an overview: the framing with all steps closed, and the steps that are open.
+    overview: Option<(Framing, Vec<RecordId>)>,
+}
+
+/// The run simulated to its end, kept because an overview is framed again at every step.
+pub(super) struct Forecast {
+    /// The scenario and its end.
+    key: (ScenarioCacheKey, u64),
+    run: Run,
+    index: DiagramIndex,
 }
 
 /// The story axis is fitted to a short run. A long one with evenly spread events is drawn to scale.
 pub(super) fn initial_axis(default: &DefaultView) -> Axis {
     if default.length.is_some() { Axis::Story } else { default.axis }
+}
+
+fn is_overview(framing: &Framing) -> bool {
+    framing.scale.as_deref().is_some_and(AxisScale::is_overview)
 }
 
 impl Session {
@@ -53,6 +71,7 @@ impl Session {
             orientation: state.orientation,
             clocks: self.detail_level.clock_labels,
             is_summary: self.is_summary(),
+            level: self.effective_detail(),
             is_comparing: self.comparison.is_some(),
             hidden_kinds: self.detail_level.hidden_kinds.clone(),
             lanes: [state.lane_order.clone(), state.collapsed.clone(), state.toggled_groups.clone()],
@@ -61,11 +80,21 @@ impl Session {
     }
 
     pub(crate) fn needs_framing(&self) -> bool {
+        let has_other_steps_open =
+            |state: &FramingState| state.overview.as_ref().is_some_and(|(_, open)| *open != self.open_steps());
+        self.is_framing_outdated() || self.framing.as_ref().is_some_and(has_other_steps_open)
+    }
+
+    fn is_framing_outdated(&self) -> bool {
         self.needs_story()
-            || self.framing.as_ref().is_none_or(|state| {
-                state.key != self.framing_key()
-                    || state.framing.is_some() && self.run.trace().len() > state.record_count
-            })
+            || self.framing.as_ref().is_none_or(|state| state.key != self.framing_key())
+            || self.forecast.as_ref().is_some_and(|forecast| self.run.trace().len() > forecast.run.trace().len())
+    }
+
+    /// The spacing of the time slider. Opening a step must not move it.
+    pub(super) fn slider_scale(&self) -> Option<&AxisScale> {
+        let (scale, closed) = (self.viewport.scale()?, self.framing.as_ref()?.overview.as_ref());
+        closed.map_or(Some(scale), |(framing, _)| framing.scale.as_deref())
     }
 
     /// The framing, unless the run has changed since it was made.
@@ -82,33 +111,59 @@ impl Session {
         if self.comparison.is_none() && self.viewport.returns_to_story {
             return self.set_axis(Axis::Story);
         }
-        let run = self.simulated_to_end();
-        let index = run.as_ref().map(DiagramIndex::of);
-        let logical_end = index.as_ref().map(|index| index.end(Axis::Logical, self.end_us()));
+        let is_outdated = self.is_framing_outdated();
+        self.update_forecast();
         if self.needs_story() {
             self.index.update(&self.run);
-            self.update_story(run.as_ref().zip(index.as_ref()));
+            self.update_story(self.forecast.as_ref().map(|forecast| forecast.run.fork()));
         }
-        let framing = run.as_ref().zip(index).filter(|_| self.comparison.is_none()).map(|(run, mut index)| {
-            self.index.expanded_gaps().for_each(|from_us| index.toggle_gap(run, from_us));
-            let length = self.viewport.width_px as f32;
-            let base = self.unframed_view(length, length);
-            let mut view = DiagramView { chosen: [None; 2], ringed: Vec::new(), veil: None, ..base };
-            view.excerpt.events = self.drawn_steps().collect();
-            Framing::of(run, &index, view)
-        });
+        let kept = self.framing.take().filter(|_| !is_outdated).and_then(|state| state.overview);
+        let closed = kept.map(|(closed, _)| closed).or_else(|| self.frame_forecast(Vec::new()));
+        let overview = closed.clone().filter(is_overview).map(|closed| (closed, self.open_steps()));
+        let framing = match &overview {
+            Some((_, open)) if !open.is_empty() => self.frame_forecast(open.clone()),
+            _ => closed,
+        };
+        let short = self.forecast.as_ref().filter(|forecast| forecast.run.trace().len() <= RECORDS_MAX);
+        let logical_end = short.map(|forecast| forecast.index.end(Axis::Logical, self.end_us()));
+        self.playback.axis_position = None;
         let is_unzoomed = self.viewport.window == self.default_window() || self.viewport.has_natural_span();
         self.viewport.set_framing(framing.as_ref());
         self.viewport.logical_end = logical_end;
-        self.framing = Some(FramingState {
-            key: self.framing_key(),
-            framing,
-            record_count: run.map_or(0, |run| run.trace().len()),
-        });
+        self.framing = Some(FramingState { key: self.framing_key(), framing, overview });
         if is_unzoomed && !self.viewport.is_window_restored && self.comparison.is_none() && !self.drawing {
             self.viewport.restore_natural_span(self.default_window());
             self.keep_cursor_in_view();
         }
+    }
+
+    fn update_forecast(&mut self) {
+        let key = (self.scenario_cache_key(), self.run.scenario().until_us);
+        let is_current = |forecast: &Forecast| {
+            forecast.key == key
+                && self.run.trace().len() <= forecast.run.trace().len()
+                && forecast.index.expanded_gaps().eq(self.index.expanded_gaps())
+        };
+        let kept = self.forecast.take().filter(is_current);
+        self.index.update(&self.run);
+        self.forecast = kept.or_else(|| self.simulated_to_end().map(|(run, index)| Forecast { key, run, index }));
+    }
+
+    fn frame_forecast(&self, open: Vec<RecordId>) -> Option<Framing> {
+        let Forecast { run, index, .. } = self.forecast.as_ref().filter(|_| self.comparison.is_none())?;
+        let is_long = run.trace().len() > RECORDS_MAX;
+        let level = match self.effective_detail() {
+            level if !is_long => level,
+            DetailLevel::Summary => return None,
+            _ if self.is_summary() && self.viewport.axis == Axis::Story => DetailLevel::Overview,
+            _ => return None,
+        };
+        let length = self.viewport.width_px as f32;
+        let mut view =
+            DiagramView { chosen: [None; 2], ringed: Vec::new(), veil: None, ..self.unframed_view(length, length) };
+        view.excerpt.events = self.drawn_steps().collect();
+        let framing = Framing::with_detail(run, index, view, &self.story.episodes, &DetailRequest::new(level, open));
+        Some(framing).filter(|framing| !is_long || is_overview(framing))
     }
 
     /// Two runs cannot share an axis that is fitted to one of them, so a comparison uses the run's linear axis.
@@ -121,8 +176,9 @@ impl Session {
     }
 
     /// A copy of the run that has been simulated as far as playback would go, if that is quick.
-    fn simulated_to_end(&self) -> Option<Run> {
-        let budget = RECORDS_MAX.checked_sub(self.run.trace().len())?;
+    fn simulated_to_end(&self) -> Option<(Run, DiagramIndex)> {
+        let is_slow = self.program().is_some() || self.is_load_test_running();
+        let budget = if is_slow { RECORDS_MAX } else { OVERVIEW_RECORDS_MAX }.checked_sub(self.run.trace().len())?;
         let mut run = self.run_at_latest_record();
         let mut until_us = run.scenario().until_us.max(run.now_us());
         let mut index = self.index.clone();
@@ -134,7 +190,7 @@ impl Session {
             let Some(arrival_us) = super::last_significant_arrival_us(&run.frame(), &index) else { break };
             until_us = arrival_us.min(2 * run.scenario().until_us).max(until_us);
         }
-        Some(run)
+        Some((run, index))
     }
 
     /// Adds the framing to a view.

@@ -34,7 +34,7 @@ pub(super) struct Playback {
     /// The remaining rest, in seconds at the normal pace.
     rest_s: f64,
     /// A time and where on a fitted axis playback has got within it, since one instant can be wide.
-    axis_position: Option<(f64, f64)>,
+    pub axis_position: Option<(f64, f64)>,
     /// The last violation that stopped playback.
     pub last_violation_stop: Option<RecordId>,
     /// The first effect of a script's action in the past. Playback stops there.
@@ -180,12 +180,17 @@ impl Session {
     /// Clocks are never squeezed out for this.
     pub(super) fn show_whole_story(&mut self) {
         let has_clocks = self.detail_level.clock_labels != ClockLabels::None;
-        let steps = &self.steps()[self.story.first_of_change..];
+        let earlier = self.steps().partition_point(|step| Some(step.event.id) < self.overview.latest_action);
+        let steps = &self.steps()[earlier..];
         let (Some(scale), Some(first), Some(last)) = (self.viewport.scale(), steps.first(), steps.last()) else {
             return;
         };
         let [from, to] = [first, last].map(|step| scale.px_at_time(step.at_us as f64));
-        if self.viewport.follows_cursor && !has_clocks && self.viewport.fraction_of_px(from) < 0.0 {
+        if self.viewport.follows_cursor
+            && !has_clocks
+            && !scale.is_overview()
+            && self.viewport.fraction_of_px(from) < 0.0
+        {
             let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
             let span = span.max(self.viewport.px_at_fraction(1.0) - self.viewport.px_at_fraction(0.0));
             let start = (from - span * STORY_MARGIN_FRACTION).min(scale.length() - span).max(0.0);
@@ -216,7 +221,7 @@ impl Session {
 
     /// Where a time lies on the time slider, from 0 to 1. The slider is spaced like a fitted axis.
     pub fn slider_fraction(&self, us: f64) -> f64 {
-        match self.viewport.scale() {
+        match self.slider_scale() {
             _ if us >= self.end_us() => 1.0,
             Some(scale) if us > 0.0 => scale.px_at_time(us) / scale.px_at_time(self.end_us()),
             _ => us / self.end_us(),
@@ -224,7 +229,7 @@ impl Session {
     }
 
     pub fn time_at_slider_fraction(&self, fraction: f64) -> f64 {
-        match self.viewport.scale() {
+        match self.slider_scale() {
             Some(scale) if 0.0 < fraction && fraction < 1.0 => {
                 scale.time_at(fraction * scale.px_at_time(self.end_us())).min(self.end_us())
             }

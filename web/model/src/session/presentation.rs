@@ -1,35 +1,16 @@
-//! Where a presentation stops: at the scenario's steps, or else at every highlight.
+//! Where a presentation stops: at the run's steps.
 
 use super::Session;
 use super::moments::LOOKAHEAD_RECORDS_MAX;
 use lightcone_core::diagram::{DiagramIndex, ResolvedSteps};
 use lightcone_core::engine::Run;
-use lightcone_core::trace::{NO_NODE, NodeId, RecordId, RecordKind};
-
-/// Whether a record is a highlight. Routine events and plain receipts are not.
-fn is_highlight(run: &Run, index: &DiagramIndex, id: RecordId) -> bool {
-    let record = run.trace().record(id);
-    if (index.is_routine(id) && record.kind != RecordKind::Violation) || record.kind == RecordKind::Boot {
-        return false;
-    }
-    let changes_band =
-        || id > 0 && record.node != NO_NODE && index.band(record.node, id) != index.band(record.node, id - 1);
-    let is_notable = !matches!(
-        record.kind,
-        RecordKind::Receive
-            | RecordKind::Persist
-            | RecordKind::State
-            | RecordKind::Link
-            | RecordKind::Drop
-            | RecordKind::Act
-    );
-    is_notable || changes_band()
-}
+use lightcone_core::engine::story::Story;
+use lightcone_core::trace::{NodeId, RecordId, RecordKind};
 
 /// What a presentation knows about its run in advance.
 pub struct PresentationPlan {
     pub run: Run,
-    index: DiagramIndex,
+    stops: Vec<RecordId>,
     pub steps: ResolvedSteps,
     /// The processes that take no part in the run.
     pub idle_lanes: Vec<NodeId>,
@@ -38,11 +19,11 @@ pub struct PresentationPlan {
 impl PresentationPlan {
     pub fn from_session(s: &Session) -> PresentationPlan {
         let run = s.completed_run();
-        let (index, steps, trace) = (DiagramIndex::of(&run), ResolvedSteps::of(&run), run.trace());
-        let steps = if steps.events.is_empty() { steps } else { steps.with_violation(&run) };
+        let (index, story, trace) = (DiagramIndex::of(&run), Story::of(&run), run.trace());
+        let steps = ResolvedSteps::with_story(&run, &story);
         let mut idle = index.idle_lanes(trace, 0..trace.len());
         idle.retain(|&node| steps.events.iter().all(|event| !event.concerns(&run, node)));
-        PresentationPlan { run, index, steps, idle_lanes: idle }
+        PresentationPlan { run, stops: steps.stops(&story), steps, idle_lanes: idle }
     }
 
     /// Whether this still describes the session's run.
@@ -50,33 +31,30 @@ impl PresentationPlan {
         self.run.scenario() == s.run.scenario() && s.run.position() <= self.run.position()
     }
 
-    fn stops_at(&self, s: &Session, id: RecordId) -> bool {
-        if self.steps.events.is_empty() {
-            return is_highlight(&self.run, &self.index, id) && !s.detail_level.hides(&self.run, id);
-        }
-        self.steps.events.iter().any(|event| event.id == id)
-    }
-
     /// The first stop after the cursor.
     pub(crate) fn next_stop(&self, s: &Session) -> Option<RecordId> {
-        (s.run.position()..self.run.position()).find(|&id| self.stops_at(s, id))
+        self.stops.iter().copied().find(|&id| id >= s.run.position())
+    }
+
+    pub(crate) fn last_stop(&self) -> Option<RecordId> {
+        self.stops.last().copied()
     }
 
     /// The stop that the cursor has reached last.
     pub fn current_stop(&self, s: &Session) -> Option<RecordId> {
-        self.last_stop_before(s, s.run.position())
+        self.last_stop_before(s.run.position())
     }
 
     /// The stop before the current one. The cursor cannot rest between an event and the violations that it causes.
     pub(crate) fn previous_stop(&self, s: &Session) -> Option<RecordId> {
         let event =
             (0..=self.current_stop(s)?).rfind(|&id| self.run.trace().record(id).kind != RecordKind::Violation)?;
-        self.last_stop_before(s, event)
+        self.last_stop_before(event)
     }
 
     /// What happens at time 0 belongs to the start.
-    fn last_stop_before(&self, s: &Session, end: RecordId) -> Option<RecordId> {
-        (self.run.trace().count_until(0)..end).rfind(|&id| self.stops_at(s, id))
+    fn last_stop_before(&self, end: RecordId) -> Option<RecordId> {
+        self.stops.iter().copied().rfind(|id| (self.run.trace().count_until(0)..end).contains(id))
     }
 }
 

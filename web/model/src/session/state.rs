@@ -3,8 +3,8 @@
 use super::WINDOW_SPAN_MIN;
 use super::framing::initial_axis;
 use lightcone_core::diagram::{
-    Axis, AxisScale, DefaultView, FIT_TOLERANCE, Framing, LINK_LAYER, LOGICAL_STEP, message_kind_of_record,
-    range_with_margins,
+    Axis, AxisScale, DefaultView, DetailLevel, FIT_TOLERANCE, Framing, LINK_LAYER, LOGICAL_STEP,
+    message_kind_of_record, range_with_margins,
 };
 use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
@@ -237,17 +237,23 @@ impl Selection {
 }
 
 #[derive(Clone)]
-pub(super) struct DetailLevel {
+pub(super) struct DetailSettings {
     pub clock_labels: ClockLabels,
     /// Whether the diagram shows every event instead of a summary.
     pub shows_routine: bool,
+    pub level: DetailLevel,
     /// Hidden message kinds.
     pub hidden_kinds: Vec<&'static str>,
 }
 
-impl DetailLevel {
-    pub(super) fn new(labels: ClockLabels) -> DetailLevel {
-        DetailLevel { clock_labels: labels, shows_routine: false, hidden_kinds: vec![LINK_LAYER] }
+impl DetailSettings {
+    pub(super) fn new(labels: ClockLabels) -> DetailSettings {
+        DetailSettings {
+            clock_labels: labels,
+            shows_routine: false,
+            level: DetailLevel::Automatic,
+            hidden_kinds: vec![LINK_LAYER],
+        }
     }
 
     pub(super) fn hides(&self, run: &Run, id: RecordId) -> bool {

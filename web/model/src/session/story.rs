@@ -1,31 +1,39 @@
 //! The steps that the screen tells: the scenario's own, and automatic ones where those do not apply.
 
 use super::{ScenarioCacheKey, Session};
-use crate::branches::first_difference;
-use lightcone_core::diagram::{DiagramIndex, KeyEvent, ResolvedSteps, automatic_steps, step_at};
+use lightcone_core::diagram::{KeyEvent, ResolvedSteps, step_at};
 use lightcone_core::engine::Run;
-use lightcone_core::engine::event_ref::EventRef;
-use lightcone_core::scenario::Step;
+use lightcone_core::engine::story::{Story, StoryBuilder};
+use lightcone_core::protocol::episodes::EpisodeKind;
+use lightcone_core::scenario::{Scenario, Step, TITLE_BYTES_MAX};
 use lightcone_core::trace::{RecordId, RecordKind};
+use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoryStep {
     pub event: KeyEvent,
+    /// The time at which playback rests, and the record there.
     pub at_us: u64,
+    stop: RecordId,
+    /// The event that "Why?" explains: an author's, a fault or repair, or the one that decides the outcome.
+    pub explained: RecordId,
 }
 
 /// The steps of a run, in its order.
 #[derive(Default)]
-pub(super) struct Story {
+pub(super) struct StoryState {
+    pub episodes: Rc<Story>,
     pub steps: Vec<StoryStep>,
     /// One sentence for each step of the scenario that cannot be shown.
     problems: Vec<String>,
-    /// The first step after the user has changed the run, or else 0.
-    pub first_of_change: usize,
+    /// Whether the run is a built-in scenario.
+    is_builtin: bool,
     /// The scenario and its end.
     key: Option<(ScenarioCacheKey, u64)>,
     /// How many records were known, if the run was too long to simulate in advance.
     known_records: Option<u32>,
+    /// Continues the story as such a run grows.
+    builder: Option<StoryBuilder>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -38,6 +46,8 @@ pub enum StepEdit {
     SwapWithNext(usize),
     MoveToSelection(usize),
     Delete(usize),
+    SetTitle(String),
+    SetSubtitle(String),
 }
 
 impl Session {
@@ -49,8 +59,21 @@ impl Session {
         &self.story.problems
     }
 
+    /// Playback may pass the scenario's end, and a link then does too.
+    pub(super) fn story_end_us(&self) -> u64 {
+        self.run.scenario().until_us.max(self.run.now_us())
+    }
+
+    /// What a built-in scenario is about, or how any other run ends.
+    pub fn subtitle(&self) -> &str {
+        let scenario = self.run.scenario();
+        let is_prepared = self.story.is_builtin || self.has_guide() || self.steps().is_empty();
+        let description = self.builtin().map_or(self.lab().spec().says, |builtin| builtin.watch);
+        scenario.subtitle().unwrap_or(if is_prepared { description } else { &self.story.episodes.outcome })
+    }
+
     fn story_key(&self) -> Option<(ScenarioCacheKey, u64)> {
-        Some((self.scenario_cache_key(), self.run.scenario().until_us))
+        Some((self.scenario_cache_key(), self.story_end_us()))
     }
 
     pub(super) fn is_story_current(&self) -> bool {
@@ -64,53 +87,41 @@ impl Session {
     }
 
     /// `whole_run` is the run simulated to its end, unless it is too long for that.
-    pub(super) fn update_story(&mut self, whole_run: Option<(&Run, &DiagramIndex)>) {
-        let scenario = self.run.scenario();
-        let has_steps = !scenario.steps.is_empty() || !scenario.effective_steps().is_empty();
-        let completed = (whole_run.is_none() && has_steps).then(|| self.completed_run());
-        let (run, index) = whole_run.unwrap_or((&self.run, &self.index));
-        let (ResolvedSteps { mut events, problems }, automatic_from) = match has_steps {
-            true => (ResolvedSteps::of(completed.as_ref().unwrap_or(run)), self.first_record_after_user_action(run)),
-            false => self.steps_shared_with_original(run),
+    pub(super) fn update_story(&mut self, whole_run: Option<Run>) {
+        let has_own_steps = || !self.run.scenario().effective_steps().is_empty();
+        let known_records = whole_run.is_none().then(|| self.run.trace().len());
+        let mut run = whole_run.unwrap_or_else(|| if has_own_steps() { self.completed_run() } else { self.run.fork() });
+        run.extend(self.story_end_us());
+        let earlier = self.story.builder.take().filter(|_| self.is_story_current());
+        let mut builder = earlier.unwrap_or_else(|| StoryBuilder::new(&run));
+        let story = builder.build(&run);
+        let resolved = ResolvedSteps::with_story(&run, &story);
+        let step = |(stop, event): (RecordId, KeyEvent)| {
+            let episode = story.log.owner(event.id).filter(|_| event.is_automatic()).map(|id| story.log.episode(id));
+            let decided = episode.filter(|episode| *episode.kind != EpisodeKind::ACTION && episode.deciding <= stop);
+            let explained = decided.map_or(event.id, |episode| episode.deciding);
+            StoryStep { at_us: run.trace().record(stop).at_us, stop, explained, event }
         };
-        let kept_count = events.len();
-        if let Some(from) = automatic_from {
-            let from = from.max(events.last().map_or(0, |last| last.id + 1));
-            events.extend(automatic_steps(run, index, from..run.trace().len(), events.len()));
-        }
-        let trace = completed.as_ref().unwrap_or(run).trace();
-        self.story = Story {
-            first_of_change: if kept_count < events.len() { kept_count } else { 0 },
-            steps: events.into_iter().map(|event| StoryStep { at_us: trace.record(event.id).at_us, event }).collect(),
-            problems,
+        self.story = StoryState {
+            steps: resolved.stops(&story).into_iter().zip(resolved.events).map(step).collect(),
+            episodes: Rc::new(story),
+            problems: resolved.problems,
+            is_builtin: self.builtin_id.is_some() && run.scenario().builtin().is_some(),
             key: self.story_key(),
-            known_records: (whole_run.is_none() && !has_steps).then(|| run.trace().len()),
+            known_records,
+            builder: Some(builder),
         };
     }
 
-    /// Where the user has changed a run since its steps were written.
-    fn first_record_after_user_action(&self, run: &Run) -> Option<RecordId> {
-        let actions = &run.scenario().acts;
-        let planned = actions.iter().zip(self.tree.user_added_flags(actions)).filter(|(_, is_added)| *is_added);
-        let has_own_steps = self.steps_edited_for.as_ref() == Some(actions);
-        let first_us =
-            planned.filter_map(|(planned, _)| self.action_time_us(planned.when)).min().filter(|_| !has_own_steps)?;
-        Some(run.trace().first_at(first_us))
-    }
-
-    /// The steps of the scenario that this run began with, up to the record where the two differ, and that record.
-    fn steps_shared_with_original(&self, run: &Run) -> (ResolvedSteps, Option<RecordId>) {
-        if self.tree.original_scenario.effective_steps().is_empty() {
-            return (ResolvedSteps::default(), Some(0));
+    /// Makes an action at the cursor get a step, although the scenario has steps of its own.
+    pub(super) fn continue_own_steps(&mut self) {
+        if !self.run.scenario().own_steps().is_empty() {
+            let (mut scenario, now_us) = (self.run.scenario().clone(), self.playback.view_us as u64);
+            scenario.set_automatic_steps_from_us(Some(
+                scenario.automatic_steps_from_us().map_or(now_us, |us| us.min(now_us)),
+            ));
+            self.run.set_steps(scenario.steps);
         }
-        let mut original = Run::new((*self.tree.original_scenario).clone());
-        original.seek_time(original.scenario().until_us, super::framing::RECORDS_MAX);
-        let shared = first_difference(&original, run).map_or(run.trace().len(), |first| first.record);
-        let mut events = ResolvedSteps::of(&original).events;
-        events.retain(|event| event.id < shared);
-        // A reference such as `reply A last` may mean another event in the changed run.
-        events.iter_mut().for_each(|event| event.step.event = EventRef::to_record(run, event.id).to_string());
-        (ResolvedSteps { events, problems: Vec::new() }, Some(shared))
     }
 
     /// The index of the last step that the cursor has reached.
@@ -123,9 +134,10 @@ impl Session {
         let Some(step) = self.story.steps.get(index).cloned() else { return };
         self.selection.selected = [None; 2];
         self.pause_at(step.at_us as f64);
-        if self.story.steps.get(index + 1).is_some_and(|next| next.at_us == step.at_us) {
-            self.seek_event(step.event.id);
+        if self.story.steps.get(index + 1).is_some_and(|next| next.event.id < self.run.position()) {
+            self.seek_event(step.stop);
         }
+        self.set_open_steps(vec![step.event.id]);
     }
 
     /// Goes to the next or previous step. The run's start and end come before and after them.
@@ -137,6 +149,7 @@ impl Session {
         self.update_framing();
         let current = self.current_step();
         let target = match current {
+            Some(current) if forward && self.steps()[current].stop >= self.run.position() => Some(current),
             _ if forward => Some(current.map_or(0, |current| current + 1)).filter(|next| *next < self.steps().len()),
             Some(current) if self.steps()[current].at_us < self.playback.view_us as u64 => Some(current),
             _ => current.and_then(|current| current.checked_sub(1)),
@@ -157,14 +170,16 @@ impl Session {
             let is_there = step.at_us == self.playback.view_us as u64 && is_end_of_instant;
             self.selection.inspected().is_none() && (is_there || self.playback.playing || self.is_at_end())
         });
-        step.map(|step| step.event.id).or_else(|| self.inspected_event())
+        let reached =
+            |step: &StoryStep| if step.explained < self.run.position() { step.explained } else { step.event.id };
+        step.map(reached).or_else(|| self.inspected_event())
     }
 
     /// Why a step happens, if its event has no explanation of its own. A step stands for all that its process does in
     /// that instant, but lies at one record: the message that starts it, or the disk write where a band changes.
     pub fn reason_for_step(&self, id: RecordId) -> Option<String> {
         let (trace, record) = (self.run.trace(), self.run.trace().record(id));
-        self.steps().iter().find(|step| step.event.id == id)?;
+        self.steps().iter().find(|step| step.explained == id)?;
         let input = match record.kind {
             RecordKind::Receive => id,
             RecordKind::Persist => record.cause,
@@ -186,12 +201,37 @@ impl Session {
     }
 
     /// The steps on the screen as a scenario stores them, followed by those that cannot be shown.
-    pub(crate) fn steps_to_store(&self) -> Vec<Step> {
-        let mut steps: Vec<Step> = self.steps().iter().map(|step| step.event.step.clone()).collect();
-        let skipped: Vec<Step> =
-            self.run.scenario().steps.iter().filter(|step| !steps.contains(step)).cloned().collect();
-        steps.extend(skipped);
-        steps
+    fn steps_to_store(&self) -> Result<Vec<Step>, String> {
+        let is_skipped = |own: &Step| self.steps().iter().all(|step| step.event.step != *own);
+        let skipped: Vec<Step> = self.run.scenario().own_steps().into_iter().filter(is_skipped).collect();
+        if self.steps().len() + skipped.len() > Step::COUNT_MAX {
+            return Err(format!("This run has more than {} steps, so they cannot be edited.", Step::COUNT_MAX));
+        }
+        let run = self.completed_run();
+        Ok(self.steps().iter().map(|step| step.event.to_stored(&run)).chain(skipped).collect())
+    }
+
+    /// An empty title brings back the automatic one.
+    fn set_title(&mut self, title: &str) {
+        let title = title.trim();
+        let title = title[..title.floor_char_boundary(TITLE_BYTES_MAX)].into();
+        self.store_texts("change the title", Scenario { title, ..self.run.scenario().clone() });
+    }
+
+    /// An empty subtitle brings back the closing sentence.
+    fn set_subtitle(&mut self, subtitle: &str) {
+        let mut scenario = self.run.scenario().clone();
+        scenario.set_subtitle(Some(subtitle.trim().to_string()).filter(|text| !text.is_empty()));
+        self.store_texts("change the subtitle", scenario);
+    }
+
+    fn store_texts(&mut self, undo_label: &str, edited: Scenario) {
+        self.push_undo_step(undo_label.into());
+        self.run.set_title(edited.title);
+        self.run.set_steps(edited.steps);
+        self.run_generation += 1;
+        self.after_action();
+        self.update_framing();
     }
 
     /// The selected event, unless it has a step already.
@@ -199,9 +239,18 @@ impl Session {
         self.selection.selected[0].filter(|id| self.steps().iter().all(|step| step.event.id != *id))
     }
 
-    /// Stores all steps on the screen in the scenario, with one change.
     pub(crate) fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
-        let (mut steps, shown) = (self.steps_to_store(), self.steps().len());
+        match edit {
+            StepEdit::SetTitle(title) => self.set_title(&title),
+            StepEdit::SetSubtitle(subtitle) => self.set_subtitle(&subtitle),
+            _ => return self.store_steps(edit),
+        }
+        Ok(())
+    }
+
+    /// Stores all steps on the screen in the scenario, with one change.
+    fn store_steps(&mut self, edit: StepEdit) -> Result<(), String> {
+        let (mut steps, shown) = (self.steps_to_store()?, self.steps().len());
         let at_selection = self.event_for_new_step().map(|id| step_at(&self.run, &self.index, id).step);
         let no_event = "Select an event that has no step yet.";
         let label = match edit {
@@ -239,12 +288,10 @@ impl Session {
             }
             _ => return Err("That step no longer exists.".into()),
         };
-        self.push_undo_step(label.into());
-        self.run.set_steps(steps);
-        self.run_generation += 1;
-        self.steps_edited_for = Some(self.run.scenario().acts.clone());
-        self.after_action();
-        self.update_framing();
+        let mut scenario = self.run.scenario().clone();
+        scenario.set_own_steps(steps);
+        scenario.set_automatic_steps_from_us(None);
+        self.store_texts(label, scenario);
         Ok(())
     }
 }

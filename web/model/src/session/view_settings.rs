@@ -3,7 +3,7 @@
 use super::playback::SPEEDS;
 use super::{Session, WINDOW_SPAN_MIN};
 use crate::view_state;
-use lightcone_core::diagram::{Axis, DiagramIndex, LINK_LAYER, Orientation, lane_order};
+use lightcone_core::diagram::{Axis, DetailLevel, DiagramIndex, LINK_LAYER, Orientation, lane_order};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::{NodeId, RecordId};
 
@@ -16,6 +16,13 @@ const CLOCK_LABEL_NAMES: [(ClockLabels, &str); 5] = [
     (ClockLabels::Vector, "vector"),
     (ClockLabels::Both, "both"),
     (ClockLabels::Own, "own"),
+];
+
+const DETAIL_NAMES: [(Option<DetailLevel>, &str); 4] = [
+    (None, "1"),
+    (Some(DetailLevel::Summary), "0"),
+    (Some(DetailLevel::Overview), "overview"),
+    (Some(DetailLevel::Automatic), "auto"),
 ];
 
 /// Stands for the default window, which depends on the diagram's width.
@@ -43,7 +50,7 @@ const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     ("c", Session::apply_collapsed_setting),
     ("g", Session::apply_groups_setting),
     ("q", Session::apply_search_setting),
-    ("r", Session::apply_routine_setting),
+    ("r", Session::apply_detail_setting),
     (SELECTION_KEY, Session::apply_selection_setting),
 ];
 
@@ -62,7 +69,7 @@ fn format_lanes(lanes: &[NodeId]) -> String {
 
 impl Session {
     /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden kinds.
-    /// Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g` toggled groups, `r` every event, `q` search, `i`
+    /// Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g` toggled groups, `r` detail, `q` search, `i`
     /// selection.
     pub fn view_settings(&self) -> ViewSettings {
         let labels = CLOCK_LABEL_NAMES
@@ -92,7 +99,7 @@ impl Session {
             ("o", format_lanes(&view_state.lane_order)),
             ("c", format_lanes(&view_state.collapsed)),
             ("g", format_lanes(&view_state.toggled_groups)),
-            ("r", if self.detail_level.shows_routine { "1".into() } else { String::new() }),
+            ("r", self.detail_setting().into()),
             ("q", view_state.search_state.as_ref().map_or_else(String::new, |f| f.text.clone())),
             (SELECTION_KEY, selected.join(",")),
         ];
@@ -108,6 +115,11 @@ impl Session {
             self.viewport.axis = self.viewport.default_view.axis;
         }
         let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
+        if value("r").is_none() && value("f") == Some("0") && value("w").is_some_and(|window| window != DEFAULT_WINDOW)
+        {
+            // A released link that is zoomed in is about messages that an overview might close.
+            self.detail_level.level = DetailLevel::Summary;
+        }
         self.update_framing();
         // The default window may be narrower here and miss the cursor.
         if value("w") == Some(DEFAULT_WINDOW) && !self.viewport.contains(self.cursor_units()) {
@@ -198,9 +210,19 @@ impl Session {
         true
     }
 
-    fn apply_routine_setting(&mut self, value: Option<&str>) -> bool {
-        self.detail_level.shows_routine = value == Some("1");
-        value.is_none_or(|r| r == "0" || r == "1")
+    fn apply_detail_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = DETAIL_NAMES.iter().find(|(_, name)| value == Some(name)).map(|(level, _)| *level);
+        self.detail_level.shows_routine = parsed == Some(None);
+        self.detail_level.level = parsed.flatten().unwrap_or_default();
+        parsed.is_some() || value.is_none()
+    }
+
+    fn detail_setting(&self) -> &'static str {
+        let is_default = self.chosen_detail() == Some(DetailLevel::Automatic) && !self.is_zoomed();
+        DETAIL_NAMES
+            .iter()
+            .find(|(level, _)| *level == self.chosen_detail() && !is_default)
+            .map_or("", |(_, name)| name)
     }
 
     /// Selects one or two events by id, ignoring unknown ids.

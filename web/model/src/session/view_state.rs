@@ -3,7 +3,7 @@
 use super::{RecordIdsCacheKey, Session, WINDOW_SPAN_MIN};
 use lightcone_core::diagram::search::{Query, Search};
 use lightcone_core::diagram::violation_summary;
-use lightcone_core::diagram::{Axis, CutLine, DiagramView, IdleGap, Orientation, is_dense};
+use lightcone_core::diagram::{Axis, CutLine, DetailLevel, DiagramView, IdleGap, Orientation, is_dense};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::causality::{self, Cut, receive_or_drop_record};
 use lightcone_core::trace::explanation::{Explanation, Question};
@@ -122,6 +122,8 @@ pub fn handle(s: &mut Session, command: ViewCommand) {
             }
         }
         ViewCommand::RemoveCut => s.view_state.cut = None,
+        ViewCommand::ToggleGap(step) if s.is_overview() => s.toggle_step(step.map(|step| step as usize)),
+        ViewCommand::SetDetail(level) => s.choose_detail(level),
         ViewCommand::ToggleGap(at) => toggle_gap(s, at),
         ViewCommand::Explain(question) => s.explain_panel_item(question),
         ViewCommand::Highlight(step) => s.highlight_violation_step(step),
@@ -350,9 +352,12 @@ pub enum ViewCommand {
     SelectCutHandle(NodeId),
     RemoveCut,
     /// Toggles the gap in the axis that starts at this time in µs; with `None`, the gap nearest the cursor.
+    /// In an overview, it opens or closes a step instead.
     ToggleGap(Option<u64>),
     /// Switches between the summary and every event.
     ToggleRoutine,
+    /// `None` shows every event.
+    SetDetail(Option<DetailLevel>),
     /// Answers a question from a lab's view, and selects the event that the answer is about.
     Explain(Question),
     /// Highlights a step of a violation, without selecting an event.
@@ -405,7 +410,7 @@ impl Session {
             return None;
         }
         // Searching the past for every passing event would slow down playback.
-        if self.is_playing() && self.steps().iter().all(|step| step.event.id != id) && self.selected()[0] != Some(id) {
+        if self.is_playing() && self.steps().iter().all(|step| step.explained != id) && self.selected()[0] != Some(id) {
             return None;
         }
         self.pinned_explanation().filter(|_| self.selected() == [Some(id), None]).cloned().or_else(|| {
@@ -438,7 +443,9 @@ impl Session {
         // A drawing is edited as a whole, and a question must not lose its moment.
         if let Some(id) = event.filter(|_| !self.is_drawing() && self.question.is_none()) {
             let (window, is_visible) = (self.viewport.window, self.viewport.contains(axis_position(self, id)));
+            let open = self.open_steps_showing(id);
             self.seek_event(id);
+            self.set_open_steps(open);
             if is_visible {
                 // The picture must not move under the pointer.
                 self.viewport.window = window;

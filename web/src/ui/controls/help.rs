@@ -32,7 +32,7 @@ const SHORTCUTS: [(&str, &str); 30] = [
     ("f", "follow the current time"),
     ("/", "search; Enter and Shift+Enter go to the next and previous match"),
     ("r", "switch between the summary and every event"),
-    ("o", "expand or collapse the nearest gap in the time axis"),
+    ("o", "open or close the current step, or the nearest gap in the time axis"),
     ("v", "swap the diagram and the panes"),
     ("w", "maximise the panes"),
     ("c", "draw a cut; drag it, or move the selected lane's handle with the arrow keys; Tab selects the next lane"),

@@ -73,7 +73,7 @@ impl Component for ReportDialog {
             run.seek_time(run.scenario().until_us, RECORDS_AHEAD);
         }
         run.extend(run.now_us());
-        let key = format!("lightcone.report.{}.{}", s.lab().spec().id, s.title());
+        let key = format!("lightcone.report.{}.{}", s.lab().spec().id, s.run().scenario().name());
         let draft = WebStorage.load_saved(&key).iter().find_map(|text| serde_json::from_str(text).ok());
         let [a, b] = s.selected().map(|id| event_name(&run, id?));
         let fragment = Some(short_link(&s)).filter(|fragment| fragment.len() <= WRITTEN_CHARS_MAX);

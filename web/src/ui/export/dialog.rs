@@ -182,6 +182,19 @@ fn appearance_controls(s: &Session, options: ExportOptions, on_change: &Callback
     </> }
 }
 
+fn open_step_buttons(count: u32, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    let button = |step: u32| {
+        let onclick =
+            on_change.reform(move |_| ExportOptions { open_steps: options.open_steps ^ (1 << step), ..options });
+        html! { <button aria-pressed={(options.open_steps >> step & 1 == 1).to_string()} {onclick}>{ step + 1 }</button> }
+    };
+    html! {
+        <div class="row"><span>{ "Open steps" }</span>
+            <div class="segmented" role="group" aria-label="Open steps">{ for (0..count).map(button) }</div>
+        </div>
+    }
+}
+
 fn action_buttons(s: &Session, options: ExportOptions, on_command: &Callback<Command>) -> Html {
     let button = |class: &'static str,
                   text: &'static str,
@@ -219,10 +232,12 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     let s = props.model.get();
     let options = props.options;
     let backwards = options.is_range_reversed();
+    let mut closable_steps = 0;
     let (scene, range_us) = (options.is_picture() && !backwards)
         .then(|| {
             let link = caption_link(&s, &platform::base_url());
             let figure = lay_out_picture(&s, &options, props.screen_size, link.as_deref());
+            closable_steps = figure.closable_steps;
             (figure.scene, figure.range_us)
         })
         .unzip();
@@ -241,11 +256,12 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     }
     if let Some(size) = size {
         return html! {
-            <figure class="preview">
+            <figure class={classes!("preview", (closable_steps > 0).then_some("overview"))}>
                 <canvas ref={canvas} style={format!("width:{width}px")} role="img" aria-label="Export preview"></canvas>
                 if let Some(range_us) = range_us.filter(|_| options.range != ExportRange::CausalPast) {
                     <RangeSlider model={props.model.clone()} {range_us} on_change={props.on_change.reform(move |edges| options.with_time_range(edges))} />
                 }
+                if closable_steps > 0 { { open_step_buttons(closable_steps, options, &props.on_change) } }
                 <figcaption>{ size }</figcaption>
             </figure>
         };

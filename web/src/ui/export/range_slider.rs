@@ -3,6 +3,7 @@
 use crate::ui::controls::input_value;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::ResolvedSteps;
+use lightcone_core::engine::story::Story;
 use lightcone_model::Model;
 use lightcone_model::export::{ExportRange, ExportedRun};
 use lightcone_model::session::Session;
@@ -28,7 +29,7 @@ impl SliderTrack {
     fn from_session(s: &Session) -> SliderTrack {
         let source = ExportedRun::new(s, ExportRange::Highlights);
         let (run, index) = source.run_and_index(s);
-        let (trace, resolved) = (run.trace(), ResolvedSteps::of(run).with_violation(run));
+        let (trace, resolved) = (run.trace(), ResolvedSteps::with_story(run, &Story::of(run)));
         let at_us = |id| trace.record(id).at_us;
         let is_stop = |id: &u32| index.is_notable(trace, *id) || resolved.events.iter().any(|event| event.id == *id);
         let mut stops_us = vec![0];

@@ -96,7 +96,7 @@ fn render_event(s: &Session, id: RecordId, is_expanded: bool, on_command: &Callb
             explanation.map(|e| e.sentence).or_else(|| explain_handler(s, id)).or_else(|| s.reason_for_step(id));
         let answer = answer.or_else(|| reasons.into_iter().next().map(|(_, text, _)| text));
         // The list of steps already says what has happened. Beside the editor there is no list.
-        let step = s.steps().iter().find(|step| step.event.id == id);
+        let step = s.steps().iter().find(|step| step.explained == id);
         let step = step.filter(|_| s.selected()[0].is_none() && s.hover().is_none() && answer.is_some());
         let class = classes!("answer", (record.kind == RecordKind::Violation).then_some("bad"));
         return html! { <>

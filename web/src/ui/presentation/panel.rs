@@ -1,10 +1,8 @@
 //! Presenting without a guide: what is happening, in large type.
 
 use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::tooltips::band_label;
 use lightcone_core::trace::RecordId;
 use lightcone_model::Model;
-use lightcone_model::descriptions::event_description;
 use lightcone_model::session::{PresentationPlan, Session};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -24,12 +22,11 @@ impl PartialEq for Props {
     }
 }
 
-/// The current step or event, and the run's progress.
+/// The current step, and the run's progress.
 #[component]
 pub(crate) fn PresentationPanel(props: &Props) -> Html {
     let (s, steps) = (props.model.get(), &props.plan.steps);
     let (done, count) = (steps.count_before(s.run().position()), steps.events.len());
-    let latest = || if s.selected()[0].is_some() { s.inspected_event() } else { props.plan.current_stop(&s) };
     let progress = if count > 0 { done as f64 / count as f64 } else { s.view_us() / s.end_us().max(1.0) };
     let step = |i: usize| html! { <><span class="number">{ i + 1 }</span>{ " " }{ &steps.events[i].step.says }</> };
     html! {
@@ -39,8 +36,6 @@ pub(crate) fn PresentationPanel(props: &Props) -> Html {
                 { for (current.saturating_sub(EARLIER_STEPS_MAX)..current).map(|i| html! { <p class="earlier">{ step(i) }</p> }) }
                 <h3>{ step(current) }</h3>
                 <p class="facts">{ format!("Step {done} of {count} · {}", format_event_time(&s, steps.events[current].id)) }</p>
-            } else if let Some(id) = latest() {
-                { render_event(&s, id) }
             } else {
                 // With steps, the description would give them away.
                 if count == 0 { <p>{ s.builtin().map_or("", |b| b.watch) }</p> }
@@ -50,19 +45,6 @@ pub(crate) fn PresentationPanel(props: &Props) -> Html {
             <div class="bar" aria-hidden="true"><i style={format!("width:{}%", (progress * 100.0) as u32)}></i></div>
         </section>
     }
-}
-
-/// An event of a run without steps, explained by its lab.
-fn render_event(s: &Session, id: RecordId) -> Html {
-    let node = s.run().trace().record(id).node;
-    html! { <>
-        <h3>{ event_description(s, id) }</h3>
-        if let Some(band) = s.index().band(node, id) {
-            <p class="band">{ format!("{}: {}", s.run().names()[usize::from(node)], band_label(s.run(), band)) }</p>
-        }
-        if let Some((_, text, _)) = s.run().reasons(id).into_iter().next() { <p>{ text }</p> }
-        <p class="facts">{ format_event_time(s, id) }</p>
-    </> }
 }
 
 fn format_event_time(s: &Session, id: RecordId) -> String {

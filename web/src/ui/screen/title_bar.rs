@@ -73,9 +73,6 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
 
 fn description(s: &Session, on_command: &Callback<Command>) -> Html {
     let switches = &s.run().scenario().setup.broken;
-    // A description that was written for another run would contradict the diagram.
-    let is_original = s.builtin().is_some() && s.tree().is_unchanged();
-    let text = s.builtin().map_or(s.lab().spec().says, |builtin| builtin.watch);
     let compare = Command::Branch(BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol));
     html! {
         <p class="description">
@@ -83,7 +80,7 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
                 <strong class="broken">{ format!("Broken on purpose: {}.", identifier_to_words(&switches.join(", "))) }</strong>
                 <button class="link inline" onclick={on_command.reform(move |_| compare.clone())}>{ "Compare with the correct run" }</button>
             }
-            <span>if s.builtin().is_some() && !is_original { { "Before your changes: " } }{ text }</span>
+            <span>{ s.subtitle() }</span>
         </p>
     }
 }

@@ -6,7 +6,6 @@ use crate::guide::GuidePlayer;
 use crate::page::Page;
 use crate::platform::Region;
 use crate::session::{PresentationPlan, Session};
-use lightcone_core::diagram::tooltips;
 
 /// What only the speaker sees, as plain text.
 pub struct SpeakerCue {
@@ -38,10 +37,7 @@ impl SpeakerCue {
         let explanation = || plan.run.rule_for_event(plan.current_stop(s)?).map(|(text, _)| text);
         let notes = done.last().map(|event| event.step.notes.clone()).filter(|notes| !notes.is_empty());
         let next = upcoming.first().map(|event| event.step.says.clone());
-        SpeakerCue {
-            notes: notes.or_else(explanation).unwrap_or_default(),
-            next: next.or_else(|| plan.next_stop(s).map(|id| tooltips::describe_event(&plan.run, id))),
-        }
+        SpeakerCue { notes: notes.or_else(explanation).unwrap_or_default(), next }
     }
 }
 
