@@ -1,17 +1,21 @@
 //! Hints for the diagram: the paper's names for messages, and bands with each server's role and term.
 
+mod lock_tracks;
+
+use super::locks::committed::CommittedLocks;
 use super::locks::{Mode, Outcome};
 use super::note::{LockChange, Role};
-use super::{ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Term, labels};
+use super::{AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Term, labels};
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
 use lightcone_lab_common::lock_band::lock_band;
-use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint};
 use lightcone_trace::causality::step_input;
 use lightcone_trace::frame::Band;
-use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
+use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
 use lightcone_trace::{MessageId, NodeId, RecordKind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 type Cx<'a> = HintContext<'a, RaftLock>;
 
@@ -45,8 +49,12 @@ fn append_content(message: &Message) -> Option<(Term, Index, usize)> {
 #[derive(Clone, Default)]
 pub(super) struct Hints {
     campaigns: BTreeMap<NodeId, Campaign>,
-    /// The highest index that any server has applied. The first to apply an entry is the leader that committed it.
-    committed: Index,
+    locks: CommittedLocks,
+    /// The locks whose committed state the current record changes.
+    changed_locks: Vec<Rc<str>>,
+    used_locks: BTreeSet<Rc<str>>,
+    /// The serial number and the track of each client's last request that reached a server.
+    subjects: BTreeMap<NodeId, (u32, Rc<str>)>,
     /// The time of the last commit, and the first index that it committed.
     batch: (u64, Index),
     /// The request, by session and serial number, that each client is known to be queued for.
@@ -54,7 +62,7 @@ pub(super) struct Hints {
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
     /// The locks that each client holds, and the last one that it asked for. The flag is true for the shared mode.
-    held: BTreeMap<NodeId, Vec<(String, bool)>>,
+    held: BTreeMap<NodeId, Vec<(Rc<str>, bool)>>,
     requested: BTreeMap<NodeId, (String, bool)>,
 }
 
@@ -68,7 +76,7 @@ fn append_hint(message: &Message) -> MessageHint {
         1 => format!("entry {first}"),
         count => format!("entries {first}–{}", prev_index + count),
     };
-    append.saying(&[&format!("AppendEntries: {indices}"), "AppendEntries", "Append"])
+    append.saying(&[&format!("AppendEntries: {indices}"), &indices, "Append"])
 }
 
 fn request_hint(request: &ClientRequest) -> MessageHint {
@@ -94,9 +102,13 @@ fn answer_hint(ctx: &Ctx, answer: &ClientReply) -> MessageHint {
         ClientReply::Outcome(Outcome::Granted(token)) => {
             result.saying(&[&format!("granted, token {token}"), "granted"])
         }
+        ClientReply::Outcome(Outcome::Aborted) | ClientReply::Gone(_) => {
+            MessageHint::new(Hue::Red).saying(&["aborted"])
+        }
+        ClientReply::Outcome(Outcome::Expired) => MessageHint::new(Hue::Red).saying(&["expired"]),
         ClientReply::Outcome(Outcome::Registered) => MessageHint::new(Hue::Grey).saying(&["OK"]).faint(),
         ClientReply::Outcome(outcome) => result.saying(&[&labels::outcome_name(*outcome).replace('-', " ")]),
-        ClientReply::Table(_) | ClientReply::Gone(_) => result,
+        ClientReply::Table(_) => result,
         ClientReply::NotLeader(Some(leader)) => {
             MessageHint::new(Hue::Grey).saying(&[&format!("ask {}", ctx.name(*leader))]).faint()
         }
@@ -113,6 +125,9 @@ fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
         Message::Vote { granted: true, .. } => MessageHint::new(Hue::Blue).saying(&["Vote"]),
         Message::Vote { granted: false, .. } => MessageHint::new(Hue::Red).saying(&["Refused", "No"]),
         Message::AppendEntries { .. } => append_hint(message),
+        Message::AppendReply { term, result: Err(conflict), .. } if conflict.index == 0 => {
+            MessageHint::new(Hue::Red).saying(&[&format!("No: term is {term}"), "No"])
+        }
         Message::AppendReply { result: Err(_), .. } => MessageHint::new(Hue::Red).saying(&["Rejected", "No"]),
         Message::AppendReply { .. } => {
             let ok = MessageHint::new(Hue::Grey).saying(&["OK"]).faint();
@@ -159,14 +174,50 @@ impl Hints {
         let held = self.held.entry(client).or_default();
         match cx.note() {
             Some(Note::Believes(locks)) => {
-                *held = locks.held.iter().map(|(name, lock)| (short_name(name), lock.mode == Mode::Shared)).collect()
+                *held = locks.held.iter().map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared)).collect()
             }
             _ if cx.record.kind == RecordKind::Crash => held.clear(),
             _ if cx.changes_band => {}
             _ => return,
         }
         let awaited = self.requested.get(&client).filter(|_| cx.band.is_some_and(|band| band.word == "waits for"));
-        hints.push(Hint::Band(client, lock_band(held, awaited.map(|(name, is_shared)| (name.as_str(), *is_shared)))));
+        let held: Vec<_> = held.iter().map(|(name, is_shared)| (short_name(name), *is_shared)).collect();
+        let band = lock_band(&held, awaited.map(|(name, is_shared)| (name.as_str(), *is_shared)));
+        hints.push(Hint::Band(client, self.false_belief_band(client).or(band)));
+    }
+
+    /// The band of a client that has not learnt yet that it has lost a lock.
+    fn false_belief_band(&self, client: NodeId) -> Option<BandHint> {
+        let lost = self.held.get(&client)?.iter().filter(|(name, _)| !self.locks.holds(client, name));
+        let names: Vec<String> = lost.map(|(name, _)| short_name(name)).collect();
+        let locks = match names.len() {
+            0 => return None,
+            1 | 2 => names.join(" and "),
+            count => format!("{count} locks"),
+        };
+        Some(BandHint::new(Hue::Red, &[&format!("Believes it holds {locks}"), "Believes"]))
+    }
+
+    /// Returns whether the record commits the entry. The first server to apply one is the leader that committed it.
+    fn track_commit(&mut self, cx: &Cx<'_>, applied: &AppliedEntry, hints: &mut Vec<Hint>) -> bool {
+        let index_before = self.locks.index();
+        if !self.locks.apply(&cx.ctx.setup.locks, applied) {
+            return false;
+        }
+        self.changed_locks.extend(applied.effects.iter().map(|effect| Rc::clone(&effect.resource)));
+        let mut clients: Vec<NodeId> = applied.effects.iter().map(|effect| effect.client).collect();
+        // A broken protocol has replaced committed entries, so any lock may have changed.
+        if applied.index <= index_before {
+            self.changed_locks.extend(self.used_locks.iter().cloned());
+            clients = self.held.keys().copied().collect();
+        }
+        self.changed_locks.dedup();
+        self.used_locks.extend(self.changed_locks.iter().cloned());
+        clients.dedup();
+        hints.extend(
+            clients.into_iter().filter_map(|client| Some(Hint::Band(client, Some(self.false_belief_band(client)?)))),
+        );
+        true
     }
 
     fn track_campaign(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
@@ -237,8 +288,7 @@ impl Hints {
         match cx.note() {
             Some(Note::Applied(applied)) if cx.record.kind == RecordKind::Deliver => {
                 hints.push(Hint::Bookkeeping(cx.id, "applied entries"));
-                let is_news = applied.index > self.committed;
-                self.committed = self.committed.max(applied.index);
+                let is_news = self.track_commit(cx, applied, hints);
                 // What is applied at time 0 was committed before the run.
                 if is_news && cx.record.at_us > 0 {
                     if self.batch.0 != cx.record.at_us {
@@ -277,7 +327,17 @@ impl DiagramHints<RaftLock> for Hints {
         RunHints { faint_meaning: "", ..RunHints::default() }
     }
 
+    fn overview_group(&self, ctx: &Ctx) -> Option<LaneGroup> {
+        let members = (0..ctx.setup.servers.count() as NodeId).collect();
+        Some(LaneGroup { name: "Lock manager", plural: "servers", members })
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        self.add_lock_tracks(cx, hints);
+    }
+
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        self.changed_locks.clear();
         for (id, message) in cx.sent() {
             let hint = message_hint(cx, message);
             let is_poll = self.is_poll(cx, id, message);

@@ -37,6 +37,7 @@
 
 mod checks;
 mod client;
+mod episodes;
 mod explain;
 mod hints;
 mod labels;
@@ -57,6 +58,7 @@ mod tests;
 use borsh::BorshSerialize;
 use client::{Client, Job};
 use lightcone_base::json::JsonObject;
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Meter, Out, PastSearch,
     Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice, TracePrefix,
@@ -517,12 +519,16 @@ impl Presentation for RaftLock {
         Some(Box::new(hints::Hints::default()))
     }
 
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::RaftNarrator::new(ctx)))
+    }
+
     fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::released::panels(ctx, processes)
     }
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        panels::views(prefix.ctx, processes)
+        panels::views(prefix, processes)
     }
 
     fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Situation> {

@@ -5,6 +5,7 @@
 //! the front. A transaction starts when a client that neither holds nor awaits a lock requests one. The index of that
 //! entry is the transaction's age: lower means older.
 
+pub(super) mod committed;
 pub(super) mod deadlock;
 
 use super::{Command, CommandId, Index};

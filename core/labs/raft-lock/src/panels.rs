@@ -12,7 +12,7 @@ use super::server::{Server, Votes};
 use super::{Ctx, Disk, RaftLock, Role, as_client, as_server};
 use lightcone_base::inline_string::InlineString;
 use lightcone_lab_common::labels::shorten;
-use lightcone_protocol::ProcessView;
+use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Band, Cell, Field, Highlight, Panel};
 
@@ -106,12 +106,13 @@ pub(super) fn band(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -
     Some(Band { word: server.role.name(), number: Some(server.term), tone, ..Band::default() })
 }
 
-pub(super) fn views(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> Vec<Panel> {
+pub(super) fn views(prefix: &TracePrefix<'_, RaftLock>, processes: &[ProcessView<'_, RaftLock>]) -> Vec<Panel> {
+    let ctx = prefix.ctx;
     let servers = &processes[..ctx.setup.servers.count()];
     let mut panels = vec![
         logs::panel(ctx, servers),
-        locks::wait_for_panel(ctx, servers),
-        locks::lock_table_panel(ctx, servers),
+        locks::last_wait_panel(prefix, servers).unwrap_or_else(|| locks::wait_for_panel(ctx, servers)),
+        locks::last_holder_panel(prefix, servers).unwrap_or_else(|| locks::lock_table_panel(ctx, servers)),
         votes_panel(ctx, servers),
         failure_detector_panel(ctx, servers),
     ];

@@ -9,6 +9,7 @@ mod policies;
 mod random;
 mod scenarios;
 mod situations;
+mod stories;
 
 use lightcone_engine::{Run, run};
 use lightcone_test_support::valid_scenario;

@@ -2,18 +2,20 @@
 
 use super::{hold_count_suffix, most_applied_server};
 use crate::locks::deadlock::{self, WaitEdge};
-use crate::locks::{Deadlock, Holder, Resource};
-use crate::{Ctx, Index, RaftLock};
+use crate::locks::{Deadlock, Holder, LockEffect, LockEffectKind, Resource};
+use crate::{AppliedEntry, Ctx, Index, Note, RaftLock};
 use lightcone_lab_common::labels::shorten;
-use lightcone_protocol::ProcessView;
+use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Highlight, Panel};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Maximum number of rows in the lock table panel.
 const LOCKS_MAX: usize = 60;
+/// An empty view looks this far back for its last state, which bounds the cost of a frame.
+const SEARCHED_RECORDS_MAX: usize = 5_000;
 
 pub(super) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let rows =
@@ -68,10 +70,65 @@ pub(super) fn wait_for_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -
                 cycle: members,
                 victim: None,
                 ages: locks.ages(),
+                is_past: false,
             }
         }
     };
     graph_panel(ctx, &data)
+}
+
+/// The entries that leaders have recently committed in their own terms, newest first, with the time in milliseconds.
+fn recent_commits<'a>(prefix: &TracePrefix<'a, RaftLock>) -> impl Iterator<Item = (u64, &'a AppliedEntry)> {
+    prefix.records().rev().take(SEARCHED_RECORDS_MAX).filter_map(|(_, record, note)| match note? {
+        Note::Applied(applied) => applied.metrics?.commit_latency_us.map(|_| (record.at_us / 1000, &**applied)),
+        _ => None,
+    })
+}
+
+fn ends_grant(effect: &LockEffect) -> bool {
+    effect.token > 0 && effect.kind != LockEffectKind::Granted
+}
+
+/// The locks that were held last, if none is held now.
+pub(super) fn last_holder_panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Option<Panel> {
+    let server = most_applied_server(servers)
+        .filter(|server| server.machine.resources.is_empty() && server.machine.last_token > 0)?;
+    let (at_ms, applied) =
+        recent_commits(prefix).find(|(_, applied)| applied.index <= server.applied && !applied.effects.is_empty())?;
+    let row = |effect: &LockEffect| {
+        let holder = format!("{} {} ({})", prefix.ctx.name(effect.client), effect.mode.name(), effect.token);
+        (shorten(&effect.resource), vec![Cell::plain(holder)])
+    };
+    applied.effects.iter().all(ends_grant).then(|| Panel::Table {
+        title: "Locks".into(),
+        says: format!("Nobody holds a lock. This was the last holder, until {at_ms} ms."),
+        columns: vec!["Was held by".into()],
+        rows: applied.effects.iter().take(LOCKS_MAX).map(row).collect(),
+    })
+}
+
+/// The last deadlock or else the last wait for a lock, if nobody waits now.
+pub(super) fn last_wait_panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Option<Panel> {
+    let locks = &most_applied_server(servers)?.machine;
+    if locks.sessions.len() < 2 || locks.resources.values().any(|lock| !lock.queue.is_empty()) {
+        return None;
+    }
+    let Some(deadlock) = &locks.last_deadlock else {
+        let data = recent_commits(prefix).find_map(|(at_ms, applied)| WaitGraphData::from_handover(at_ms, applied))?;
+        return Some(graph_panel(prefix.ctx, &data));
+    };
+    let commit = recent_commits(prefix).find(|(_, applied)| applied.index == deadlock.index);
+    let time = commit.map(|(at_ms, _)| format!(", at {at_ms} ms")).unwrap_or_default();
+    let mut data = WaitGraphData::from_deadlock(prefix.ctx, deadlock);
+    data.description = format!("The last deadlock{time}. {}", data.description);
+    data.is_past = deadlock.index < most_applied_server(servers)?.applied;
+    Some(graph_panel(prefix.ctx, &data))
 }
 
 /// What the graph is drawn from.
@@ -82,6 +139,8 @@ struct WaitGraphData {
     cycle: Vec<NodeId>,
     victim: Option<NodeId>,
     ages: BTreeMap<NodeId, Index>,
+    /// Whether the waits have ended, so that there is nothing to ask about them.
+    is_past: bool,
 }
 
 impl WaitGraphData {
@@ -93,7 +152,21 @@ impl WaitGraphData {
             "although it is not in the cycle"
         };
         let description = format!("Entry {index} closed a cycle: {} was aborted, {reason}.", ctx.name(victim));
-        WaitGraphData { description, edges: waits, cycle: members, victim: Some(victim), ages }
+        WaitGraphData { description, edges: waits, cycle: members, victim: Some(victim), ages, is_past: false }
+    }
+
+    /// The waits that an entry ends by passing on a lock.
+    fn from_handover(at_ms: u64, applied: &AppliedEntry) -> Option<WaitGraphData> {
+        let edge = |grant: &LockEffect| {
+            let previous =
+                applied.effects.iter().find(|effect| ends_grant(effect) && effect.resource == grant.resource)?;
+            Some(WaitEdge { waiter: grant.client, blocker: previous.client, lock: Rc::clone(&grant.resource) })
+        };
+        let grants = applied.effects.iter().filter(|effect| effect.kind == LockEffectKind::Granted);
+        let edges: Vec<WaitEdge> = grants.filter_map(edge).collect();
+        edges.first()?;
+        let description = format!("The last wait that ended with a grant, at {at_ms} ms. No client is waiting now.");
+        Some(WaitGraphData { description, edges, is_past: true, ..WaitGraphData::default() })
     }
 
     fn is_in_cycle(&self, edge: &WaitEdge) -> bool {
@@ -104,16 +177,20 @@ impl WaitGraphData {
 
 fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     // Draw no nodes if no client is waiting.
-    let clients: Vec<NodeId> = if data.edges.is_empty() { Vec::new() } else { data.ages.keys().copied().collect() };
+    let mut clients: BTreeSet<NodeId> = data.ages.keys().copied().filter(|_| !data.edges.is_empty()).collect();
+    if data.is_past {
+        clients.extend(data.edges.iter().flat_map(|wait| [wait.waiter, wait.blocker]));
+    }
     let node = |client: &NodeId| {
-        let start = format!("since entry {}", data.ages[client]);
+        let start = data.ages.get(client).map(|age| format!("since entry {age}")).unwrap_or_default();
         let (mark, description) = match data.victim {
             Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),
             _ if data.cycle.contains(client) => (Highlight::Held, start),
             _ => (Highlight::Plain, start),
         };
         let tone = Some((client % 7) as u8);
-        let why = data.edges.iter().any(|wait| wait.waiter == *client).then_some(Topic::Waiting.about(*client, 0));
+        let is_waiting = !data.is_past && data.edges.iter().any(|wait| wait.waiter == *client);
+        let why = is_waiting.then_some(Topic::Waiting.about(*client, 0));
         GraphNode { label: ctx.name(*client).into(), says: description, tone, mark, at: None, why }
     };
     let position = |client: NodeId| clients.iter().position(|c| *c == client);

@@ -8,7 +8,7 @@ use lightcone_scenario::Scenario;
 use lightcone_test_support::scaled_cases;
 use lightcone_trace::{Action, ActionTime, PlannedAction, RecordKind};
 
-fn random_membership_scenario(seed: u64) -> Scenario {
+pub(super) fn random_membership_scenario(seed: u64) -> Scenario {
     let mut rng = Rng::new(seed ^ 0xc0f1);
     let servers = rng.range(2, 6);
     let text = format!(
