@@ -1,11 +1,11 @@
-//! Hints for the diagram: a column for each access, the state of each cache's copy, and transactions as boxes.
+//! Hints for the diagram: a column for each access, a track for each line of a cache, and transactions as boxes.
 
 use super::line::Line;
 use super::note::{BusNote, ChangeCause, LineChange};
-use super::{Ctx, Mesi, Message, Note};
-use lightcone_coherence::{LineState, Transaction};
+use super::{Ctx, Mesi, Message, Note, setup};
+use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_lab_common::labels::short_name;
-use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::hints::{BandHint, BandKey, BandShape, Hint, Hue, MessageHint, RunHints, Stroke};
 use lightcone_trace::{NodeId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,10 +35,36 @@ pub(super) struct Hints {
     /// The lines that the run has touched so far. With more than one, the diagram must name them.
     lines: BTreeSet<Rc<str>>,
     states: BTreeMap<(NodeId, Rc<str>), LineState>,
-    /// The line that each cache's band shows.
+    /// The line that each cache's own band shows. The cluster view has room for only one.
     shown: BTreeMap<NodeId, Rc<str>>,
     /// The state and the line that each cache's current band shows.
     drawn: BTreeMap<NodeId, (LineState, Option<Rc<str>>)>,
+    /// The lines that each cache has a track for.
+    tracks: BTreeSet<(NodeId, Rc<str>)>,
+    /// The line of the message that the current step handles. Responses do not name it.
+    received_line: Option<Rc<str>>,
+}
+
+fn line_of(message: &Message) -> Option<&Rc<str>> {
+    match message {
+        Message::Request { line, .. }
+        | Message::Snoop { line, .. }
+        | Message::Update { line, .. }
+        | Message::Grant { line, .. } => Some(&line.name),
+        Message::Answer { .. } | Message::Done { .. } => None,
+    }
+}
+
+fn track_band(change: &LineChange) -> BandHint {
+    let wordings: &[&str] = match change.cause {
+        _ if change.to.is_valid() => &[change.to.letter()],
+        ChangeCause::Event(CacheEvent::Evict) if change.transaction.is_some() => {
+            &["I: evicted and written back", "I: evicted", "I"]
+        }
+        ChangeCause::Event(CacheEvent::Evict) => &["I: evicted", "I"],
+        _ => &["I"],
+    };
+    BandHint::new(state_hue(change.to), wordings)
 }
 
 fn message_hint(message: &Message) -> MessageHint {
@@ -149,5 +175,40 @@ impl DiagramHints<Mesi> for Hints {
             hints.retain(|hint| !matches!(hint, Hint::Band(..)));
             hints.extend(self.cache_band(cx.ctx, node));
         }
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        let (cache, owner) = (cx.record.node, TrackOwner::Process(cx.record.node));
+        if cache >= cx.ctx.setup.bus() {
+            return;
+        }
+        let message_line = cx.history.message(cx.record).and_then(line_of).cloned();
+        if cx.record.kind == RecordKind::Receive {
+            self.received_line.clone_from(&message_line);
+        }
+        let line = match (cx.request(), cx.note()) {
+            (Some(request), _) => setup::requested_access(cx.ctx, request).map(|access| Rc::clone(&access.line.name)),
+            (_, Some(Note::Changed(change))) => Some(Rc::clone(&change.line.name)),
+            (_, Some(Note::Served(access))) => Some(Rc::clone(&access.line.name)),
+            _ if cx.record.kind == RecordKind::Send => message_line.or_else(|| self.received_line.clone()),
+            _ => message_line,
+        };
+        let is_shown = |line: &Rc<str>| cx.ctx.setup.shown_line.as_ref().is_none_or(|shown| shown.name == *line);
+        let Some(line) = line.filter(is_shown) else { return };
+        let track = (cache, Rc::clone(&line));
+        if !self.tracks.contains(&track) {
+            // Snooping a line that the cache has never used does not earn it a track.
+            if !matches!(cx.record.kind, RecordKind::Request | RecordKind::State) {
+                return;
+            }
+            self.tracks.insert(track);
+            hints.push(TrackHint::Declare(owner, Rc::clone(&line), Some(BandHint::new(Hue::Grey, &["I"]))));
+        }
+        if let Some(Note::Changed(change)) = cx.note()
+            && change.from != change.to
+        {
+            hints.push(TrackHint::Band(owner, Rc::clone(&line), Some(track_band(change))));
+        }
+        hints.push(TrackHint::Subject(line));
     }
 }

@@ -34,6 +34,7 @@
 mod bus;
 mod cache;
 mod checks;
+mod episodes;
 mod explain;
 mod from_memory_trace;
 mod hints;
@@ -56,6 +57,7 @@ use cache::CacheState;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_coherence::{Counters, LineState, Transaction};
 use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Capabilities, Context, CrashDetector, DiagramHints, Extensions, Input, InvalidValue, LabFor, Meter, Out,
     PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, TracePrefix,
@@ -409,6 +411,10 @@ impl Presentation for Mesi {
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx.setup.caches)))
     }
 
     fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {

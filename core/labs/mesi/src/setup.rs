@@ -11,7 +11,7 @@ use lightcone_coherence::{
 use lightcone_lab_common::process_names;
 use lightcone_protocol::{InvalidValue, ProcessInfo};
 use lightcone_spec::{Value, Values};
-use lightcone_trace::NodeId;
+use lightcone_trace::{NodeId, RequestAction};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -234,6 +234,15 @@ pub(super) fn parse_request(
         "status" => Ok(Request::Status),
         "metrics" => Ok(Request::Metrics),
         other => unreachable!("{other} is not one of the lab's operations"),
+    }
+}
+
+/// The read or write that a request asks for.
+pub(super) fn requested_access(ctx: &Ctx, request: &RequestAction) -> Option<Rc<Access>> {
+    let args = Values::new(request.operation.args, &request.args);
+    match parse_request(ctx, request.node, request.operation.name, args) {
+        Ok(Request::Access(access)) => Some(access),
+        _ => None,
     }
 }
 

@@ -5,6 +5,7 @@ mod golden;
 mod model_check;
 mod scenarios;
 mod sharing;
+mod stories;
 mod variants;
 mod walkthrough;
 
