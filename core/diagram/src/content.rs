@@ -194,6 +194,10 @@ impl Selector<'_> {
         self.plan.is_some_and(|plan| !plan.shows(id) && self.additions.binary_search(&id).is_err())
     }
 
+    fn ends_minor_arrow(&self, id: RecordId) -> bool {
+        self.plan.is_some_and(|plan| plan.ends_minor_arrow(id)) && !self.is_pinned(id)
+    }
+
     fn subject(&self, id: RecordId, step: &Range<RecordId>) -> Option<SubjectId> {
         std::iter::once(id).chain(step.clone()).find_map(|id| self.index.hints.tracks.subject_of(id))
     }
@@ -440,7 +444,7 @@ impl Selector<'_> {
                 .map(|(_, hue)| *hue)
                 .or(message.map(|hint| hint.hue))
                 .unwrap_or(if is_minor && !self.view.folded { Hue::Grey } else { Hue::Black }),
-            is_faint: message.is_some_and(|hint| hint.stroke == Stroke::Faint),
+            is_faint: self.ends_minor_arrow(id) || message.is_some_and(|hint| hint.stroke == Stroke::Faint),
             chip: chip.map(|(text, _)| text),
             is_attached: false,
             clock: None,
@@ -498,7 +502,12 @@ impl Selector<'_> {
                     self.content.mark_of(id).map_or(lane, |mark| self.content.marks[mark].lane)
                 };
                 let lanes = [(arrow.origin, from), (arrow.end, to)].map(track);
-                self.content.arrows.push(Transmission { arrow, lanes, hint: Rc::clone(hint) });
+                let hint = if self.ends_minor_arrow(arrow.end) {
+                    Rc::new(MessageHint::clone(hint).faint())
+                } else {
+                    Rc::clone(hint)
+                };
+                self.content.arrows.push(Transmission { arrow, lanes, hint });
             }
         }
     }

@@ -255,6 +255,7 @@ impl<'a> RowLayout<'a> {
             let shown_callouts = self.draw_steps();
             self.label_partitions(&partitions);
             self.painter.label_arrows(&lines, &rounds);
+            self.label_bars();
             self.draw_notes(&shown_callouts);
             self.describe_symbols(&lines);
         }

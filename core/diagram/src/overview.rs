@@ -1,10 +1,13 @@
 //! What an overview draws of each step of a story: its arrows, only the featured ones, a bar, or a folded column.
 
+pub(crate) mod bands;
+
 use crate::index::sent_messages;
 use crate::{AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
+use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
@@ -20,6 +23,8 @@ pub(crate) enum Compression {
     Folds,
     /// Rounds are bars, beside the featured arrows.
     Outlines,
+    /// The same, but only the first part of each heading gets room.
+    ShortHeadings,
     /// The same, but headings get no room.
     Numbers,
     /// Whole episodes are bars.
@@ -49,11 +54,19 @@ pub(crate) struct Section {
     pub(crate) is_open: bool,
 }
 
+impl Section {
+    pub(crate) fn short_heading(&self) -> &str {
+        self.heading.split(", ").next().unwrap_or_default()
+    }
+}
+
 /// A closed round of messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
     pub(crate) members: Vec<NodeId>,
     pub(crate) hue: Hue,
+    /// What a grey bar is, since it leaves no band that would say so.
+    pub(crate) caption: Option<&'static str>,
 }
 
 #[derive(Debug)]
@@ -65,6 +78,8 @@ pub(crate) struct OverviewPlan {
     /// What may be drawn, sorted. A frame then costs nothing for the rest.
     pub(crate) records: Vec<RecordId>,
     messages: Vec<MessageId>,
+    /// The ends of the arrows that have no part in the outcome of their round. Sorted.
+    minor_arrows: Vec<RecordId>,
     /// By deciding record.
     pub(crate) bars: BTreeMap<RecordId, Bar>,
 }
@@ -100,7 +115,9 @@ impl OverviewPlan {
                 _ if step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX && has_outline(story, step) => {
                     StepDetail::Outline
                 }
-                Compression::Outlines | Compression::Numbers if !is_open => StepDetail::Outline,
+                Compression::Outlines | Compression::ShortHeadings | Compression::Numbers if !is_open => {
+                    StepDetail::Outline
+                }
                 Compression::Bars if !is_open => StepDetail::Bars,
                 _ => StepDetail::Arrows,
             };
@@ -116,6 +133,7 @@ impl OverviewPlan {
             sections: story.steps.iter().enumerate().map(section).collect(),
             records: Vec::new(),
             messages: Vec::new(),
+            minor_arrows: Vec::new(),
             bars: BTreeMap::new(),
         };
         plan.add_bars(run, index);
@@ -196,6 +214,16 @@ impl OverviewPlan {
         } else if is_message && record.message != NONE {
             self.records.push(record.cause);
             self.messages.push(record.message);
+            let round = self
+                .story
+                .log
+                .owner(id)
+                .map(|episode| self.story.log.episode(episode))
+                .filter(|episode| episode.round.is_some() && episode.deciding > episode.first);
+            let is_aside = |round: &Episode| id != round.deciding && !happened_before(run.trace(), id, round.deciding);
+            if prominence == Prominence::Ordinary && record.kind == RecordKind::Receive && round.is_some_and(is_aside) {
+                self.minor_arrows.push(id);
+            }
         }
     }
 
@@ -211,6 +239,10 @@ impl OverviewPlan {
 
     pub(crate) fn shows_message(&self, id: MessageId) -> bool {
         self.messages.binary_search(&id).is_ok()
+    }
+
+    pub(crate) fn ends_minor_arrow(&self, id: RecordId) -> bool {
+        self.minor_arrows.binary_search(&id).is_ok()
     }
 
     pub(crate) fn is_featured(&self, id: RecordId) -> bool {
@@ -249,7 +281,11 @@ fn bar_for(run: &Run, episode: &Episode, mut traffic: Traffic, detail: StepDetai
         // The arrows already show the client's part.
         traffic.members.retain(|&member| run.role(member) == run.role(node));
     }
-    Some(Bar { hue: hue?, members: traffic.members })
+    Some(Bar {
+        hue: hue?,
+        members: traffic.members,
+        caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular),
+    })
 }
 
 /// A time or a range, to two or three digits.

@@ -108,7 +108,7 @@ impl Painter {
     /// Half the thickness of a band.
     pub(crate) fn band_half(&self) -> f32 {
         let single = (self.lane_spacing * 0.19).clamp(8.0, 12.5).min(self.lane_spacing * 0.42);
-        self.track_spacing.map_or(single, |spacing| spacing / 2.0 - 0.75)
+        self.track_spacing.map_or(single, |spacing| spacing * 0.44)
     }
 
     /// Scales a limit for one screen to the length of the axis.

@@ -2,6 +2,7 @@
 
 use super::RowLayout;
 use crate::index::has_mark;
+use crate::overview::bands::{merge_folded_bands, merge_idle_bands};
 use crate::painter::{BandSpan, MarkSpot, SMALL_FONT};
 use crate::scene::{EventHitbox, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
@@ -34,7 +35,7 @@ impl RowLayout<'_> {
 
     fn collect_bands(&mut self, lane: usize) {
         let starts = self.index.hints.lane_bands(&self.content.lanes.all[lane], &self.content.records);
-        let merged = self.view.overview().map(|plan| super::sections::merge_folded_bands(plan, starts));
+        let merged = self.view.overview().map(|plan| merge_folded_bands(plan, &merge_idle_bands(starts)));
         let starts = merged.as_deref().unwrap_or(starts);
         // What a process starts with reaches to the left edge, even if the axis starts later than the run.
         let x_of = |id: RecordId| {

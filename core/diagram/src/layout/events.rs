@@ -5,7 +5,7 @@ use crate::Axis;
 use crate::content::{Clock, Mark};
 use crate::label_placer::Size;
 use crate::painter::{MarkSpot, NAME_FONT, SMALL_FONT, TextStyle};
-use crate::scene::{EventHitbox, Point, ShapeOwner};
+use crate::scene::{EventHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_base::format::shorten;
 use lightcone_trace::{RecordId, RecordKind};
@@ -17,6 +17,8 @@ const NEIGHBOUR_PX: f32 = 160.0;
 /// Notes give way to arrows; a callout may cross one.
 const NOTE_COST_MAX: f32 = 2.3;
 const CALLOUT_COST_MAX: f32 = 0.9;
+/// A note on a track may cover its lane and its band.
+const INLINE_COST_MAX: f32 = 7.5;
 
 impl RowLayout<'_> {
     pub(super) fn place_marks(&mut self) {
@@ -155,7 +157,18 @@ impl RowLayout<'_> {
             }
             if let Some(note) = &mark.note {
                 let style = TextStyle { alpha: spot.alpha, ..TextStyle::MUTED };
-                let Size { w, .. } = self.painter.text_size(note, style);
+                let Size { w, h } = self.painter.text_size(note, style);
+                // Above or below a track, the note would seem to belong to the next one.
+                let is_on_track =
+                    self.painter.track_spacing.is_some() && self.content.lanes.all[mark.lane].track.is_some();
+                let mut inline = [9.0, 28.0]
+                    .into_iter()
+                    .filter(|_| is_on_track)
+                    .map(|dx| (Rect { x: spot.at.0 + dx, y: spot.at.1 - h / 2.0, w, h }, 0.0));
+                if let Some(rect) = self.painter.placer.place(&mut inline, INLINE_COST_MAX) {
+                    self.painter.write(rect, note.clone(), style);
+                    continue;
+                }
                 let _ = self.painter.write_beside(spot.at, note, style, NOTE_COST_MAX)
                     || w > 90.0 && self.painter.write_beside(spot.at, &shorten(note, 12), style, NOTE_COST_MAX);
             }

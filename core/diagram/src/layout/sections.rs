@@ -2,14 +2,12 @@
 
 use super::{RIGHT_MARGIN, RowLayout};
 use crate::font::text_width;
-use crate::index::BandStart;
 use crate::marks::rounded_rect;
 use crate::overview::{OverviewPlan, Section, StepDetail};
 use crate::painter::{SMALL_FONT, TextStyle};
 use crate::scene::{EventHitbox, GapHitbox, Rect, TextAnchor};
 use crate::theme::ColourRole;
-use lightcone_trace::hints::{BandHint, Hue};
-use std::rc::Rc;
+use lightcone_trace::hints::Hue;
 
 /// How far a step's heading and frame start before its first record, and the room for its number.
 const OVERHANG: f32 = 11.0;
@@ -50,6 +48,23 @@ impl RowLayout<'_> {
         }
     }
 
+    /// Writes under each grey bar what it is.
+    pub(super) fn label_bars(&mut self) {
+        let Some(plan) = self.view.overview() else { return };
+        for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
+            if let Some((lanes, _)) = mark.bar.as_ref().filter(|_| self.is_in_row(spot.x))
+                && let Some(caption) = plan.bars[&mark.id].caption
+            {
+                let size = self.painter.text_size(caption, TextStyle::MUTED);
+                let y = self.lane_y(lanes[lanes.len() - 1]) + self.painter.band_half() + 3.0 + size.h / 2.0;
+                let mut place = std::iter::once((Rect::around((spot.x, y), size.w + OVERHANG, size.h), 0.0));
+                if let Some(rect) = self.painter.placer.place(&mut place, 0.9) {
+                    self.painter.write(rect, caption.into(), TextStyle::MUTED);
+                }
+            }
+        }
+    }
+
     fn clipped_column(&self, left: f32, right: f32, top: f32, bottom: f32) -> Option<Rect> {
         let is_visible = left < self.plot_end() && right > self.plot.x + OVERHANG;
         let (left, right) = (left.max(self.plot.x - 20.0), right.min(self.plot_end() + 20.0));
@@ -83,9 +98,9 @@ impl RowLayout<'_> {
             return;
         }
         let left = x - OVERHANG + if step.is_some() { NUMBER_PX } else { 5.0 };
-        let first_part = section.heading.split(", ").next().unwrap_or_default();
-        let heading =
-            [&section.heading, first_part].into_iter().find(|text| left + text_width(text, SMALL_FONT, true) < end);
+        let heading = [&section.heading, section.short_heading()]
+            .into_iter()
+            .find(|text| left + text_width(text, SMALL_FONT, true) < end);
         let Some(heading) = heading else { return };
         let mut write = |x: f32, line: usize, text: &str, style: TextStyle| {
             if x + text_width(text, style.size, style.bold) < end {
@@ -103,38 +118,4 @@ impl RowLayout<'_> {
             write(close, 0, CLOSE, TextStyle { ink: ColourRole::Accent, ..TextStyle::MUTED });
         }
     }
-}
-
-/// Joins the bands of one colour that follow each other in a folded column. Alternating ones stay, and show the turns.
-pub(super) fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart]) -> Vec<BandStart> {
-    let key = |start: &BandStart| Some((plan.fold_at(start.record)?.first, start.band.as_ref()?.hue));
-    let merge = |similar: &[BandStart]| match similar {
-        [BandStart { record, band: Some(first) }, .., BandStart { band: Some(last), .. }] => {
-            let wordings = range_wordings(first, last, similar.len());
-            BandStart {
-                record: *record,
-                band: Some(Rc::new(BandHint { wordings, hue: first.hue, ..BandHint::default() })),
-            }
-        }
-        _ => similar[0].clone(),
-    };
-    starts.chunk_by(|a, b| key(a).is_some() && key(a) == key(b)).map(merge).collect()
-}
-
-/// "Candidate, term 3 … 25" and "Candidate ×23". Bands that differ in more than a final number get only common words.
-fn range_wordings(first: &BandHint, last: &BandHint, count: usize) -> Vec<String> {
-    let range = |(from, to): (&String, &String)| {
-        let [from_stem, to_stem] = [from, to].map(|text| text.trim_end_matches(|c: char| c.is_ascii_digit()));
-        let is_number = to_stem.is_empty() || to_stem.ends_with(' ');
-        (from_stem == to_stem && from != to && is_number).then(|| format!("{from} … {}", &to[to_stem.len()..]))
-    };
-    let pairs = || first.wordings.iter().zip(&last.wordings);
-    let is_counted = pairs().any(|pair| range(pair).is_some());
-    let common = |word: &String| if is_counted { format!("{word} ×{count}") } else { word.clone() };
-    let is_shortest = |word: &String| first.wordings.last() == Some(word) && first.hue != Hue::Grey;
-    pairs()
-        .filter_map(|(from, to)| {
-            range((from, to)).or_else(|| (from == to && (is_counted || is_shortest(from))).then(|| common(from)))
-        })
-        .collect()
 }

@@ -132,9 +132,14 @@ impl Painter {
             let xs = (0..).map(|i| first + i as f32 * step).take_while(|x| *x <= right);
             // The lane itself costs the same everywhere, so it does not count.
             // The words of lanes that end up idle line up at the right edge, out of the way of the story.
-            let is_tail =
-                is_idle && band.x > bounds.x + 12.0 && band.x + band.w > bounds.x + bounds.w - 12.0 && !is_letter;
-            let is_above = |(word, x): &&(String, f32)| word == text && (first..=right).contains(x) && !is_letter;
+            let is_tail = is_idle
+                && self.track_spacing.is_none()
+                && band.x > bounds.x + 12.0
+                && band.x + band.w > bounds.x + bounds.w - 12.0
+                && !is_letter;
+            let is_above = |(word, x): &&(String, f32)| {
+                word == text && (first..=right).contains(x) && !is_letter && self.track_spacing.is_none()
+            };
             let above = self.idle_words.iter().rev().take(16).find(is_above).map(|(_, x)| *x);
             let preferred_x = above.unwrap_or(if is_tail { right - 6.0 } else { first });
             let places = xs

@@ -3,6 +3,7 @@
 use crate::content::{Content, Transmission};
 use crate::font::text_width;
 use crate::index::BandStart;
+use crate::overview::bands::merge_idle_bands;
 use crate::overview::{Compression, OverviewPlan, StepDetail};
 use crate::painter::{self, BAND_FONT, BAR_WIDTH, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
@@ -26,8 +27,10 @@ const HEADING_GAP: f32 = 10.0;
 /// The least width of a folded column with its heading and without, and its share of spare room.
 const FOLD_PX: [f32; 2] = [120.0, 44.0];
 const FOLD_STRETCH: f32 = 5.0;
+/// The share of the picture's width that open steps claim at most.
+const OPEN_SHARE_MAX: f32 = 0.36;
 /// The least width of one message delay in an open step, and its share of spare room.
-const OPEN_DELAY_PX: f32 = 24.0;
+const OPEN_DELAY_PX: f32 = 90.0;
 const OPEN_STRETCH: f32 = 8.0;
 
 /// The start of a band, or the end of one.
@@ -133,11 +136,17 @@ impl Collector<'_> {
     /// Adds the start of each step of an overview, and the end of each folded column.
     pub(super) fn add_sections(&mut self, plan: &OverviewPlan) {
         for section in plan.sections.iter().filter(|section| self.content.records.contains(&section.first)) {
-            let width =
-                text_width(&section.heading, SMALL_FONT, true).max(text_width(&section.time, SMALL_FONT, false));
+            let extent = |text: &str, is_bold| self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP;
             let has_number = self.view.excerpt.has(section.first);
-            let has_heading = plan.compression < Compression::Numbers || section.is_open;
-            let text_px = if has_heading { self.extent(width, 0.0) + HEADING_GAP } else { 0.0 };
+            let text_px = match plan.compression {
+                _ if section.is_open || plan.compression <= Compression::Outlines => {
+                    extent(&section.heading, true).max(extent(&section.time, false))
+                }
+                Compression::ShortHeadings if section.detail != StepDetail::Folded => {
+                    extent(section.short_heading(), true) - HEADING_GAP / 3.0
+                }
+                _ => 0.0,
+            };
             let heading_px = text_px + if has_number { NUMBER_PX } else { 0.0 };
             self.items.push(Item { heading_px, is_sequential: true, allows_break: true, ..self.item(section.first) });
             if section.detail == StepDetail::Folded && self.content.records.contains(&section.last) {
@@ -150,6 +159,8 @@ impl Collector<'_> {
     pub(super) fn add_bands(&mut self, lane: usize) -> BandNeed {
         let (records, trace, row) = (&self.content.records, self.run.trace(), &self.content.lanes.all[lane]);
         let starts = if row.is_thin { &[] } else { self.index.hints.lane_bands(row, records) };
+        let merged = self.view.overview().map(|_| merge_idle_bands(starts));
+        let starts = merged.as_deref().unwrap_or(starts);
         let time = |start: &BandStart| trace.record(start.record).at_us;
         let first_us = self.content.marks.first().map_or(0, |mark| trace.record(mark.id).at_us);
         let (mut first_band, mut seen) = (BandNeed::default(), Vec::<&String>::new());
@@ -227,6 +238,20 @@ impl Collector<'_> {
             self.items[i].overhang = overhang;
             self.items[i].allows_break &= earliest_sender >= i;
         }
+        self.limit_open_steps();
+    }
+
+    /// A step with many round trips must not push the others out of view.
+    fn limit_open_steps(&mut self) {
+        let Some(plan) = self.view.overview() else { return };
+        let open = self.items.iter_mut().filter(|item| {
+            plan.section_of(item.id).is_some_and(|section| section.is_open && section.detail == StepDetail::Arrows)
+        });
+        let widths: Vec<&mut f32> = open
+            .filter_map(|item| if let Interval::Elastic { px, .. } = &mut item.interval { Some(px) } else { None })
+            .collect();
+        let factor = (OPEN_SHARE_MAX * self.view.width / widths.iter().map(|px| **px).sum::<f32>().max(1.0)).min(1.0);
+        widths.into_iter().for_each(|px| *px *= factor);
     }
 
     fn elastic_interval(&self, plan: &OverviewPlan, before: &Item, item: &Item) -> Interval {
@@ -236,11 +261,14 @@ impl Collector<'_> {
             _ if let Some(fold) = plan.fold_at(item.id).filter(|fold| fold.first < item.id) => {
                 let [from_us, to_us] = [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
                 let share = if to_us > from_us { us / (to_us - from_us) as f32 } else { 1.0 };
-                (share * FOLD_PX[usize::from(plan.compression >= Compression::Numbers)], share * FOLD_STRETCH)
+                (share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)], share * FOLD_STRETCH)
             }
             _ if item.allows_break => (MARK_SPACING, 1.0),
             Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
-                (OPEN_DELAY_PX * delays, OPEN_STRETCH * delays)
+                // The wait for a timer, and whatever follows the outcome, need less room than the messages that decide it.
+                let weight =
+                    if item.id > section.last || item.arrow.is_none() && delays > 1.0 { 0.25 * delays } else { delays };
+                (OPEN_DELAY_PX * weight, OPEN_STRETCH * weight)
             }
             Some(section) if section.detail == StepDetail::Arrows => (0.0, delays),
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),

@@ -356,7 +356,8 @@ impl Planner<'_> {
                 return;
             }
         }
-        for compression in [Compression::Outlines, Compression::Numbers, Compression::Bars] {
+        for compression in [Compression::Outlines, Compression::ShortHeadings, Compression::Numbers, Compression::Bars]
+        {
             self.view = chooser.overview(&base, compression);
             if self.request.size == FigureSize::Growing || self.fits() {
                 return;

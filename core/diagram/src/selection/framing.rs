@@ -127,6 +127,7 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
     let attempts = [
         (Compression::Folds, LabelRoom::Readable),
         (Compression::Outlines, LabelRoom::Tight),
+        (Compression::ShortHeadings, LabelRoom::Tight),
         (Compression::Numbers, LabelRoom::Tight),
         (Compression::Bars, LabelRoom::Bare),
     ];

@@ -35,7 +35,13 @@ impl StepWriter<'_> {
         let effect = is_accepted.then(|| self.ask(NarratorQuery::Effect { action, has_sequel })).flatten();
         let effect = effect.map(|wording| wording.text).or_else(|| self.default_effect(last).filter(|_| !has_sequel));
         let texts = parts.iter().map(|part| part.text.as_str()).chain(effect.as_deref());
-        Wording::new(&parts[0].heading, texts.collect::<Vec<_>>().join(" ").trim_end())
+        // A timer is only the means to what follows.
+        let heading = if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
+            ""
+        } else {
+            &parts[0].heading
+        };
+        Wording::new(heading, texts.collect::<Vec<_>>().join(" ").trim_end())
     }
 
     fn accepted_action(&self, id: RecordId) -> Option<&Action> {

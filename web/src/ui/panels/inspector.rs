@@ -100,7 +100,7 @@ fn render_event(s: &Session, id: RecordId, is_expanded: bool, on_command: &Callb
         let step = step.filter(|_| s.selected()[0].is_none() && s.hover().is_none() && answer.is_some());
         let class = classes!("answer", (record.kind == RecordKind::Violation).then_some("bad"));
         return html! { <>
-            if let Some(step) = step { <h3 class="what step-text">{ &step.event.step.says }</h3> }
+            if let Some(step) = step { <h3 class="what step-text">{ step.event.step.says.trim_end_matches(answer.as_deref().unwrap_or_default()) }</h3> }
             else if answer.is_some() { { what } }
             else { <h3 class="what unanswered">{ event_description(s, id) }</h3> }
             if let Some(answer) = answer { <p {class}>{ first_two_sentences(&answer) }</p> }

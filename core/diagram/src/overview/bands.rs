@@ -1,0 +1,52 @@
+//! Joins the bands whose differences an overview has no room for.
+
+use super::OverviewPlan;
+use crate::index::BandStart;
+use lightcone_trace::hints::{BandHint, Hue};
+use std::rc::Rc;
+
+/// Joins idle bands in a row that have the same shortest wording, such as those of a follower in several terms.
+pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
+    fn idle_word(start: &BandStart) -> Option<&String> {
+        start.band.as_ref().filter(|band| band.hue == Hue::Grey)?.wordings.last()
+    }
+    let merge = |similar: &[BandStart]| match idle_word(&similar[0]).filter(|_| similar.len() > 1) {
+        Some(word) => BandStart { record: similar[0].record, band: Some(Rc::new(BandHint::new(Hue::Grey, &[word]))) },
+        None => similar[0].clone(),
+    };
+    starts.chunk_by(|a, b| idle_word(a).is_some() && idle_word(a) == idle_word(b)).map(merge).collect()
+}
+
+/// Joins the bands of one colour that follow each other in a folded column. Alternating ones stay, and show the turns.
+pub(crate) fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart]) -> Vec<BandStart> {
+    let key = |start: &BandStart| Some((plan.fold_at(start.record)?.first, start.band.as_ref()?.hue));
+    let merge = |similar: &[BandStart]| match similar {
+        [BandStart { record, band: Some(first) }, .., BandStart { band: Some(last), .. }] => {
+            let wordings = range_wordings(first, last, similar.len());
+            BandStart {
+                record: *record,
+                band: Some(Rc::new(BandHint { wordings, hue: first.hue, ..BandHint::default() })),
+            }
+        }
+        _ => similar[0].clone(),
+    };
+    starts.chunk_by(|a, b| key(a).is_some() && key(a) == key(b)).map(merge).collect()
+}
+
+/// "Candidate, term 3 … 25" and "Candidate ×23". Bands that differ in more than a final number get only common words.
+fn range_wordings(first: &BandHint, last: &BandHint, count: usize) -> Vec<String> {
+    let range = |(from, to): (&String, &String)| {
+        let [from_stem, to_stem] = [from, to].map(|text| text.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let is_number = to_stem.is_empty() || to_stem.ends_with(' ');
+        (from_stem == to_stem && from != to && is_number).then(|| format!("{from} … {}", &to[to_stem.len()..]))
+    };
+    let pairs = || first.wordings.iter().zip(&last.wordings);
+    let is_counted = pairs().any(|pair| range(pair).is_some());
+    let common = |word: &String| if is_counted { format!("{word} ×{count}") } else { word.clone() };
+    let is_shortest = |word: &String| first.wordings.last() == Some(word) && first.hue != Hue::Grey;
+    pairs()
+        .filter_map(|(from, to)| {
+            range((from, to)).or_else(|| (from == to && (is_counted || is_shortest(from))).then(|| common(from)))
+        })
+        .collect()
+}
