@@ -1,15 +1,16 @@
-//! Hints for the diagram: the servers as one lane whose band is the lock queue, and the recipe's words for messages.
+//! Hints for the diagram: the servers as one lane with a track for each lock, and the recipe's words for messages.
 
 use super::file::{AccessResult, FileOp};
 use super::note::{LockNote, LockStatus, SessionEvent};
+use super::queues::{QueueNode, Queues};
 use super::setup::LockMode;
-use super::tree::{self, Op, TreeChange};
-use super::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, ZkLock, Zxid, labels};
+use super::tree::{self, Op};
+use super::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, ZkLock, labels};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::short_name;
 use lightcone_lab_common::lock_band::lock_band;
-use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
@@ -20,19 +21,11 @@ type Cx<'a> = HintContext<'a, ZkLock>;
 
 const UPKEEP: &str = "session upkeep";
 
-/// A client's node in the queue of a lock.
-#[derive(Clone)]
-struct QueueEntry {
-    path: Rc<str>,
-    client: NodeId,
-}
-
 #[derive(Clone, Default)]
 pub(super) struct Hints {
-    /// The lock nodes that exist, oldest first.
-    queue: Vec<QueueEntry>,
-    /// The newest transaction that any server has applied.
-    applied: Zxid,
+    queues: Queues,
+    /// The nodes that the current record creates or deletes.
+    changed: Vec<QueueNode>,
     /// The client whose node each waiting client watches.
     watched: BTreeMap<NodeId, NodeId>,
     /// The clients that have had a session. Their first connection is bookkeeping; a later one is part of the story.
@@ -45,6 +38,28 @@ pub(super) struct Hints {
 
 fn is_lock_node(path: &str) -> bool {
     tree::parse_queue_position(tree::node_name(path)).is_some()
+}
+
+/// The lock whose node a message is about.
+fn lock_of(message: &Message) -> Option<&str> {
+    let path = match message {
+        Message::ToServer { says: ToServer::Request { op, .. }, .. } => match op {
+            Op::Create { path, .. } | Op::Delete { path, .. } | Op::Exists { path, .. } => path,
+            _ => return None,
+        },
+        Message::ToClient { says: ToClient::Push { what, .. }, .. } => match what {
+            Push::Event { watch, .. } => &watch.path,
+            Push::Answer { result: OpResult::Created(path, _), .. } => path,
+            Push::Answer { .. } => return None,
+        },
+        _ => return None,
+    };
+    let is_unnumbered = path.ends_with(tree::WRITE_MARKER) || path.ends_with(tree::READ_MARKER);
+    tree::parent(path).filter(|_| is_unnumbered || is_lock_node(path))
+}
+
+fn mistaken_band() -> BandHint {
+    BandHint::new(Hue::Red, &["Believes it holds the lock", "Believes it holds", "Believes"])
 }
 
 fn request_hint(op: &Op) -> MessageHint {
@@ -130,9 +145,8 @@ impl Hints {
 
     fn client_band(&self, cx: &Cx<'_>, band: Band) -> BandHint {
         let claims = self.claims.get(&cx.record.node).map_or(&[][..], Vec::as_slice);
-        let has_several_locks =
-            self.queue.iter().any(|entry| tree::parent(&entry.path) != tree::parent(&self.queue[0].path))
-                || claims.iter().any(|claim| claim.path != claims[0].path);
+        let has_several_locks = self.queues.nodes.iter().any(|node| node.lock != self.queues.nodes[0].lock)
+            || claims.iter().any(|claim| claim.path != claims[0].path);
         let describe = |claim: &LockNote| {
             let name = if has_several_locks { short_name(tree::node_name(&claim.path)) } else { "the lock".into() };
             (name, claim.mode == LockMode::Shared)
@@ -165,6 +179,7 @@ impl Hints {
     fn band(&self, cx: &Cx<'_>, band: Band) -> Option<BandHint> {
         let word = capitalised(band.word);
         Some(match band.word {
+            "holds" if self.is_mistaken(cx.record.node) => mistaken_band(),
             "holds" | "waits for" => self.client_band(cx, band),
             "away" if self.connected.contains(&cx.record.node) => BandHint::new(Hue::Grey, &["Disconnected"]),
             "away" | "releases" | "gives up" => return None,
@@ -181,31 +196,23 @@ impl Hints {
         })
     }
 
-    /// Updates the queue when the first server applies a transaction.
-    fn apply(&mut self, ctx: &Ctx, entry: &Entry, hints: &mut Vec<Hint>) {
-        if entry.zxid <= self.applied {
-            return;
-        }
-        self.applied = entry.zxid;
-        match (&entry.txn.change, &entry.txn.origin) {
-            (TreeChange::Create { path, .. }, Some(origin)) if is_lock_node(path) => {
-                self.queue.push(QueueEntry { path: Rc::clone(path), client: origin.client });
-            }
-            (TreeChange::Delete { path }, _) => self.queue.retain(|entry| entry.path != *path),
-            (TreeChange::Close { deleted, .. }, _) => self.queue.retain(|entry| !deleted.contains(&entry.path)),
-            _ => return,
-        }
-        let names: Vec<&str> = self.queue.iter().map(|entry| ctx.name(entry.client)).collect();
-        let list = names.join(", ");
-        let band = BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]);
-        hints.push(Hint::GroupBand(0, (!names.is_empty()).then_some(band)));
+    /// Whether a client believes that it holds a lock although its node is gone.
+    fn is_mistaken(&self, client: NodeId) -> bool {
+        let mut claims = self.claims.get(&client).into_iter().flatten();
+        claims.any(|claim| claim.status == LockStatus::Granted && self.queues.find(&claim.node).is_none())
+    }
+
+    fn apply(&mut self, entry: &Entry, hints: &mut Vec<Hint>) {
+        self.changed = self.queues.apply(entry).unwrap_or_default();
+        let mistaken = self.changed.iter().filter(|node| self.is_mistaken(node.client));
+        hints.extend(mistaken.map(|node| Hint::Band(node.client, Some(mistaken_band()))));
     }
 
     /// Names the client that a waiting client watches.
     fn track_watch(&mut self, cx: &Cx<'_>, message: &Message, hints: &mut Vec<Hint>) {
         if let Message::ToServer { says: ToServer::Request { op, .. }, .. } = message
             && let Op::Exists { path, watch: true } | Op::GetAndWatch { path } = op
-            && let Some(ahead) = self.queue.iter().find(|entry| entry.path == *path)
+            && let Some(ahead) = self.queues.find(path)
             && let Some(band) = cx.band.filter(|band| matches!(band.word, "holds" | "waits for"))
         {
             self.watched.insert(cx.record.node, ahead.client);
@@ -238,7 +245,7 @@ impl DiagramHints<ZkLock> for Hints {
         match cx.note() {
             Some(Note::Applied(entry)) if cx.record.kind == RecordKind::Deliver => {
                 hints.push(Hint::Bookkeeping(cx.id, ""));
-                self.apply(cx.ctx, entry, hints);
+                self.apply(entry, hints);
             }
             Some(Note::Session { client, event: SessionEvent::Expired, .. }) if self.expired.insert(*client) => {
                 hints.push(Hint::Callout(format!("{}’s session expires", cx.ctx.name(*client))));
@@ -252,6 +259,19 @@ impl DiagramHints<ZkLock> for Hints {
         }
         if cx.changes_band {
             hints.push(Hint::Band(node, cx.band.and_then(|band| self.band(cx, band))));
+        }
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        for QueueNode { lock, .. } in self.changed.drain(..) {
+            let names: Vec<&str> = self.queues.of_lock(&lock).map(|node| cx.ctx.name(node.client)).collect();
+            let list = names.join(", ");
+            let band = (!names.is_empty()).then(|| BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]));
+            hints.push(TrackHint::Declare(TrackOwner::Group, Rc::clone(&lock), None));
+            hints.push(TrackHint::Band(TrackOwner::Group, lock, band));
+        }
+        if cx.ctx.setup.servers.has(cx.record.node) {
+            hints.extend(cx.history.message(cx.record).and_then(lock_of).map(|lock| TrackHint::Subject(lock.into())));
         }
     }
 }

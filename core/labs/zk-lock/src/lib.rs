@@ -33,6 +33,7 @@
 
 mod checks;
 mod client;
+mod episodes;
 mod explain;
 mod file;
 mod hints;
@@ -41,6 +42,7 @@ mod log;
 mod message;
 mod note;
 mod panels;
+mod queues;
 mod reasons;
 mod scenarios;
 mod server;
@@ -55,6 +57,7 @@ use client::Client;
 use file::File;
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck, Situation, TimingAdvice, TracePrefix,
@@ -312,6 +315,10 @@ impl Presentation for ZkLock {
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx)))
     }
 
     fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {

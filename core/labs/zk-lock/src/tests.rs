@@ -9,6 +9,7 @@ mod reentrant;
 mod scenarios;
 mod setup;
 mod single_loss;
+mod stories;
 mod znodes;
 
 use lightcone_engine::{Run, run};

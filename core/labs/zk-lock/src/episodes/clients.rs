@@ -1,0 +1,208 @@
+//! Follows the clients: their requests, turns, connections and accesses to the file.
+
+use super::{
+    Activity, Cx, Episodes, Event, FAILURE, Fact, NOTIFICATION, REFUSED_READ, REFUSED_WRITE, REQUEST, SESSION_LOSS,
+    STALE_WRITE, TURN,
+};
+use crate::file::FileOp;
+use crate::note::{AccessNote, ConnectionNote, ConnectionStatus, LockNote, LockStatus};
+use crate::setup::LockMode;
+
+use crate::{Message, Note, ToClient};
+use lightcone_trace::RecordId;
+
+/// An episode with this many facts takes no further request, and features no further access.
+const FEATURED_FACTS_MAX: usize = 12;
+
+fn operation(cx: &Cx<'_>, request: RecordId) -> &'static str {
+    cx.history.request(cx.history.trace.record(request)).map_or("", |request| request.operation.name)
+}
+
+fn uses_file(operation: &str) -> bool {
+    matches!(operation, "increment" | "append" | "read" | "write")
+}
+
+impl Episodes {
+    pub(super) fn on_request(&mut self, event: &mut Event<'_, '_>) {
+        self.hide_first_election(event.log);
+        let (cx, node, name) = (event.cx, event.record.node, operation(event.cx, event.id));
+        let is_tree_op = !uses_file(name) && !matches!(name, "lock" | "unlock" | "cancel");
+        let simultaneous = (event.log.episodes().len() as u32).checked_sub(1).filter(|&latest| {
+            let first = event.log.episode(latest).first;
+            !is_tree_op
+                && cx.history.trace.record(first).at_us == event.record.at_us
+                && operation(cx, first) == name
+                && self.facts(latest).len() < FEATURED_FACTS_MAX
+        });
+        let episode = simultaneous.unwrap_or_else(|| event.log.begin(&REQUEST, event.id));
+        self.add_fact(event, episode, Fact::Requested);
+        let client = self.client(node);
+        let is_busy = uses_file(name) && client.jobs.iter().any(|&job| uses_file(operation(cx, job)));
+        if is_tree_op {
+            client.tree_ops.push_back((event.id, Some(episode)));
+            client.has_used_tree = true;
+        } else {
+            client.jobs.push_back(event.id);
+            client.episode = if is_busy { client.episode } else { Some(episode) };
+        }
+        if is_busy || !client.is_connected && client.session != 0 {
+            self.add_fact(event, episode, if is_busy { Fact::Busy } else { Fact::Disconnected });
+        }
+    }
+
+    pub(super) fn on_reply(&mut self, event: &mut Event<'_, '_>) {
+        let (node, request) = (event.record.node, event.record.cause);
+        let note = event.cx.history.note(event.record);
+        let client = self.client(node);
+        if let Some(position) = client.tree_ops.iter().position(|(pending, _)| *pending == request) {
+            client.tree_ops.swap(0, position);
+            let episode = self.tell(event, Activity::TreeOp(node), Fact::Replied);
+            if matches!(note, Some(Note::Replied(reply)) if reply.tree_result.is_some()) {
+                self.feature_input(event, episode);
+            }
+            self.client(node).tree_ops.pop_front();
+            return;
+        }
+        if let Some(position) = client.jobs.iter().position(|pending| *pending == request) {
+            client.jobs.remove(position);
+        }
+        if matches!(note, Some(Note::Replied(reply)) if reply.ok) {
+            self.extend(event, Activity::Locking(node));
+            return;
+        }
+        let is_latest = client.episode.is_some_and(|episode| episode as usize + 1 == event.log.episodes().len());
+        if !is_latest && matches!(note, Some(Note::Replied(_))) {
+            self.client(node).episode = Some(self.begin(event, &FAILURE));
+        }
+        self.tell(event, Activity::Locking(node), Fact::Replied);
+        event.log.feature(event.id);
+    }
+
+    pub(super) fn on_lock(&mut self, event: &mut Event<'_, '_>, lock: &LockNote) {
+        let node = event.record.node;
+        let claims = &mut self.client(node).claims;
+        claims.retain(|claim| claim.node != lock.node);
+        claims.extend(matches!(lock.status, LockStatus::Waiting | LockStatus::Granted).then(|| lock.clone()));
+        match lock.status {
+            LockStatus::Waiting => {}
+            LockStatus::Granted => self.on_grant(event, lock),
+            LockStatus::Released | LockStatus::Lost => {
+                let is_closing = lock.status == LockStatus::Lost && self.client(node).is_closed;
+                if !is_closing {
+                    self.tell(event, Activity::Locking(node), Fact::Left);
+                }
+            }
+        }
+    }
+
+    fn on_grant(&mut self, event: &mut Event<'_, '_>, lock: &LockNote) {
+        let node = event.record.node;
+        let current = self.client(node).episode.filter(|episode| Some(*episode) > self.last_fault);
+        let facts = current.map_or(&[][..], |episode| self.facts(episode));
+        // Readers that are notified together share a turn.
+        let own = facts.iter().rfind(|(id, fact)| {
+            event.cx.history.trace.record(*id).node == node
+                && matches!(fact, Fact::Notified { .. } | Fact::Granted { .. })
+        });
+        let is_notified = matches!(own, Some((_, Fact::Notified { .. })));
+        let is_alone = facts.iter().filter(|(_, fact)| *fact == Fact::Requested).count() == 1;
+        let episode = match current
+            .filter(|&episode| is_notified && [&NOTIFICATION, &TURN].contains(&event.log.episode(episode).kind))
+        {
+            Some(episode) => episode,
+            None => {
+                let turn = event.log.begin(&TURN, event.id);
+                event.log.episode_mut(turn).joined_to = current.filter(|_| is_alone);
+                turn
+            }
+        };
+        event.log.episode_mut(episode).kind = &TURN;
+        self.client(node).episode = Some(episode);
+        let conflicts = |claim: &LockNote| {
+            claim.status == LockStatus::Granted
+                && claim.path == lock.path
+                && [claim.mode, lock.mode].contains(&LockMode::Exclusive)
+        };
+        let rival =
+            (0..).zip(&self.clients).find(|(other, client)| *other != node && client.claims.iter().any(conflicts));
+        let rival = rival.map(|(other, _)| other);
+        let waiters = self.queues.of_lock(&lock.path).filter(|other| {
+            other.client != node
+                && Some(other.client) != rival
+                && !self.clients[usize::from(other.client)].jobs.is_empty()
+                && (lock.mode == LockMode::Exclusive || self.queues.predecessor(other).is_some())
+        });
+        let waiters = waiters.fold(0, |bits, other| bits | 1 << other.client);
+        let is_node_gone = self.queues.find(&lock.node).is_none();
+        self.add_fact(event, episode, Fact::Granted { rival, is_node_gone, waiters });
+        event.log.feature(event.id);
+    }
+
+    pub(super) fn on_access(&mut self, event: &mut Event<'_, '_>, access: &AccessNote) {
+        let (node, op) = (access.client, &access.request.op);
+        let is_increment = access.accepted && matches!(op, FileOp::SetCounter(_));
+        let loses_increment = is_increment && access.counter <= self.counter;
+        let (token, claims) = (access.request.token, &self.clients[usize::from(node)].claims);
+        let is_late = !self.queues.nodes.iter().any(|queued| queued.token == token)
+            && !claims.iter().any(|claim| claim.token == token && self.queues.find(&claim.node).is_some());
+        self.counter = access.counter;
+        self.increment_count += u64::from(is_increment);
+        if access.accepted && matches!(op, FileOp::Append(_) | FileOp::Replace(_)) {
+            self.line_count = Some(access.line_count);
+        }
+        let mut jobs = self.client(node).jobs.iter().map(|&job| operation(event.cx, job));
+        let kind = match (access.accepted, op.is_read()) {
+            // The read of an increment goes without saying.
+            (true, true) if jobs.find(|name| uses_file(name)) != Some("read") => return,
+            (true, is_read) => (!is_read && (is_late || loses_increment)).then_some(&STALE_WRITE),
+            (false, true) => Some(&REFUSED_READ),
+            (false, false) => Some(&REFUSED_WRITE),
+        };
+        if let Some(kind) = kind {
+            self.client(node).episode = Some(self.begin(event, kind));
+        }
+        let episode = self.tell(event, Activity::Locking(node), Fact::Accessed { is_late, loses_increment });
+        if self.facts(episode).len() < FEATURED_FACTS_MAX || *event.log.episode(episode).kind == TURN {
+            self.feature_input(event, episode);
+        }
+    }
+
+    pub(super) fn on_connection(&mut self, event: &mut Event<'_, '_>, connection: &ConnectionNote) {
+        let (node, history) = (event.record.node, &event.cx.history);
+        let client = self.client(node);
+        client.is_connected = connection.status == ConnectionStatus::Connected;
+        client.is_closed = connection.status == ConnectionStatus::Closed;
+        match connection.status {
+            ConnectionStatus::Connected => {
+                let previous = client.server.replace(connection.server);
+                let is_new_session = std::mem::replace(&mut client.session, connection.session) == 0;
+                if previous.is_some() || client.has_crashed {
+                    let activity = if is_new_session { Activity::TreeOp(node) } else { Activity::Reconnection };
+                    let episode = self.tell(event, activity, Fact::Connected { previous, is_new_session });
+                    self.feature_input(event, episode);
+                }
+            }
+            ConnectionStatus::Suspended => {
+                // Connections that break together are told together.
+                let facts = self.reconnection.map_or(&[][..], |episode| self.facts(episode));
+                if facts.iter().all(|(_, fact)| *fact != Fact::Suspended)
+                    || facts.iter().any(|(id, _)| history.trace.record(*id).node == node)
+                {
+                    self.reconnection = None;
+                }
+                self.tell(event, Activity::Reconnection, Fact::Suspended);
+            }
+            ConnectionStatus::Lost => {
+                client.session = 0;
+                let input = history.message(history.trace.record(self.input));
+                let is_told = matches!(input, Some(Message::ToClient { says: ToClient::Expired, .. }));
+                self.client(node).episode = Some(self.begin(event, &SESSION_LOSS));
+                let episode = self.tell(event, Activity::Locking(node), Fact::SessionLost { is_told });
+                if is_told {
+                    self.feature_input(event, episode);
+                }
+            }
+            ConnectionStatus::Closed => client.session = 0,
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! Follows the ensemble: its elections and transactions, and what a fault means for it.
+
+use super::{Activity, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, Standing, TURN};
+use crate::note::{LockStatus, StatusNote};
+use crate::tree::TreeChange;
+use crate::{Entry, ServerState};
+use lightcone_trace::frame::Status;
+use lightcone_trace::hints::Hue;
+use lightcone_trace::{NodeId, RecordKind};
+
+impl Event<'_, '_> {
+    fn reachable_servers(&self, node: NodeId) -> u32 {
+        self.cx.ctx.setup.servers.all().filter(|&server| self.log.faults().obstacle(server, node).is_none()).count()
+            as u32
+    }
+
+    fn reaches_majority(&self, server: NodeId) -> bool {
+        self.reachable_servers(server) >= self.cx.ctx.setup.servers.majority()
+    }
+}
+
+impl Episodes {
+    /// The leader of the latest epoch, if it still serves.
+    pub(super) fn leader(&self) -> Option<NodeId> {
+        let leads = |status: &StatusNote| status.state == ServerState::Leading && status.epoch == self.epoch;
+        self.serving.iter().flatten().find(|status| leads(status))?.leader
+    }
+
+    pub(super) fn on_status(&mut self, event: &mut Event<'_, '_>, status: &StatusNote) {
+        let server = event.record.node;
+        let before = std::mem::replace(&mut self.serving[usize::from(server)], status.serving.then_some(*status));
+        let has_fact =
+            |fact| self.election.is_some_and(|episode| self.facts(episode).iter().any(|(_, known)| *known == fact));
+        let is_new_leader = status.serving && status.state == ServerState::Leading;
+        if (before.is_some() || is_new_leader) && (has_fact(Fact::Leading) || has_fact(Fact::Following)) {
+            self.election = None;
+        }
+        let episode = self.extend(event, Activity::Election);
+        if is_new_leader {
+            self.add_fact(event, episode, Fact::Leading);
+            let election = event.log.episode_mut(episode);
+            election.kind = if self.epoch == 0 { &FIRST_ELECTION } else { &ELECTION };
+            election.round = Some(Hue::Amber);
+            self.epoch = self.epoch.max(status.epoch);
+        } else if status.serving && event.log.episode(episode).round.is_none() {
+            self.add_fact(event, episode, Fact::Following);
+            self.feature_input(event, episode);
+        } else if let Some(before) = before {
+            let was_leader = before.state == ServerState::Leading;
+            self.add_fact(event, episode, Fact::Looking { was_leader, has_majority: event.reaches_majority(server) });
+        }
+    }
+
+    pub(super) fn on_applied(&mut self, event: &mut Event<'_, '_>, entry: &Entry) {
+        let Some(nodes) = self.queues.apply(entry) else { return };
+        let server = event.record.node;
+        let (episode, session) = match (&entry.txn.change, nodes.first()) {
+            (TreeChange::Create { .. }, Some(node)) => {
+                let episode = self.extend(event, self.requesting_activity(node.client));
+                let ahead = self.queues.predecessor(node).map(|ahead| ahead.client);
+                let obstacle = ahead.and_then(|ahead| event.log.faults().obstacle(ahead, server));
+                let is_first = self.queues.of_lock(&node.lock).next().is_some_and(|first| first.path == node.path);
+                // Queueing again for the next increment goes without saying.
+                if *event.log.episode(episode).kind != TURN || obstacle.is_some() {
+                    self.add_fact(event, episode, Fact::Queued { client: node.client, ahead, obstacle, is_first });
+                }
+                return;
+            }
+            (&TreeChange::Close { session, client, expired: true, .. }, _) => {
+                let episode = self.begin(event, &EXPIRY);
+                let obstacle = event.log.faults().obstacle(client, server);
+                let is_old =
+                    self.client(client).session != session && event.log.faults().status(client) != Status::Crashed;
+                self.add_fact(event, episode, Fact::Expired { client, obstacle, is_old });
+                (episode, session)
+            }
+            (&TreeChange::Close { session, client, .. }, _) => (self.extend(event, Activity::TreeOp(client)), session),
+            _ => return,
+        };
+        for node in nodes {
+            let next =
+                self.queues.of_lock(&node.lock).next().filter(|next| next.seq > node.seq).map(|next| next.client);
+            self.add_fact(event, episode, Fact::NodeDeleted { client: node.client, seq: node.seq, next });
+        }
+        if let Some(node) = self.queues.nodes.iter().find(|node| node.session == session) {
+            self.add_fact(event, episode, Fact::NodeStays(node.seq));
+        }
+    }
+
+    /// The diagram marks an expiry at the note that follows its transaction.
+    pub(super) fn on_session_note(&self, event: &mut Event<'_, '_>) {
+        let previous = event.id - 1;
+        let episode = event.log.owner(previous);
+        if episode
+            .map(|episode| event.log.episode(episode))
+            .is_some_and(|found| found.first == previous && *found.kind == EXPIRY)
+        {
+            event.log.assign(event.id, episode);
+            event.log.feature(event.id);
+        }
+    }
+
+    fn client_standing(&self, client: NodeId) -> Standing {
+        match self.clients[usize::from(client)].claims.iter().find(|claim| claim.status == LockStatus::Granted) {
+            Some(claim) if self.queues.find(&claim.node).is_some() => Standing::Holder,
+            Some(_) => Standing::FormerHolder,
+            None if self.queues.nodes.iter().any(|node| node.client == client) => Standing::Queued,
+            None => Standing::Idle,
+        }
+    }
+
+    /// The processes that an action affects.
+    pub(super) fn standings_after(&self, event: &Event<'_, '_>) -> Vec<(NodeId, Standing)> {
+        let (node, setup, faults) = (event.record.node, &event.cx.ctx.setup, event.log.faults());
+        let clients = setup.servers.count() as NodeId..setup.file_node();
+        match event.record.kind {
+            RecordKind::Crash | RecordKind::Pause if setup.servers.has(node) => {
+                let has_majority = setup.servers.all().any(|server| event.reaches_majority(server));
+                vec![(node, Standing::Server { is_leader: self.leader() == Some(node), has_majority })]
+            }
+            RecordKind::Crash | RecordKind::Pause | RecordKind::Resume if clients.contains(&node) => {
+                vec![(node, self.client_standing(node))]
+            }
+            RecordKind::Partition => {
+                let splits_servers = setup.servers.all().any(|server| !faults.is_connected(0, server));
+                let leader = self.leader().filter(|_| splits_servers);
+                let leader = leader.map(|node| {
+                    (node, Standing::Server { is_leader: true, has_majority: event.reaches_majority(node) })
+                });
+                let isolated = clients.filter(|&client| event.reachable_servers(client) == 0);
+                leader.into_iter().chain(isolated.map(|client| (client, self.client_standing(client)))).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
