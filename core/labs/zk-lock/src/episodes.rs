@@ -10,7 +10,7 @@ mod servers;
 mod summary;
 mod wording;
 
-use super::note::{LockNote, StatusNote};
+use super::note::{LockNote, LockStatus, StatusNote};
 use super::queues::Queues;
 use super::{Ctx, Note, ZkLock};
 use lightcone_protocol::CheckContext;
@@ -21,6 +21,7 @@ use std::collections::VecDeque;
 type Cx<'a> = CheckContext<'a, ZkLock>;
 
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests");
+static BATCH: EpisodeKind = EpisodeKind::new("batch of requests", "batches of requests");
 static SEQUEL: EpisodeKind = EpisodeKind::new("delayed request", "delayed requests");
 static FAILURE: EpisodeKind = EpisodeKind::new("failed request", "failed requests");
 static TURN: EpisodeKind = EpisodeKind::new("turn", "turns");
@@ -87,7 +88,10 @@ enum Fact {
         previous: Option<NodeId>,
         is_new_session: bool,
     },
-    Suspended,
+    Suspended {
+        obstacle: Obstacle,
+        has_lost_heartbeat: bool,
+    },
     SessionLost {
         is_told: bool,
     },
@@ -113,11 +117,16 @@ enum Fact {
 /// How a process stands just after an action that affects it.
 #[derive(Clone, Copy)]
 enum Standing {
-    Server { is_leader: bool, has_majority: bool },
+    Server {
+        is_leader: bool,
+        has_majority: bool,
+    },
     Holder,
     FormerHolder,
     Queued,
     Idle,
+    /// It has crashed with unanswered requests.
+    Interrupted,
 }
 
 #[derive(Clone, Default)]
@@ -144,7 +153,19 @@ struct ClientState {
     session: u32,
     is_connected: bool,
     is_closed: bool,
+    /// Whether the network has lost a heartbeat since the last one was answered.
+    has_lost_heartbeat: bool,
+    /// Whether it has just ended a turn. Queueing for the next one goes without saying.
+    is_between_turns: bool,
+    /// The latest fault or repair that may have affected it.
+    last_fault: Option<EpisodeId>,
     has_crashed: bool,
+}
+
+impl ClientState {
+    fn held_claim(&self) -> Option<&LockNote> {
+        self.claims.iter().find(|claim| claim.status == LockStatus::Granted)
+    }
 }
 
 #[derive(Clone, Default)]
@@ -164,6 +185,7 @@ pub(super) struct Episodes {
     handover: Option<(u64, EpisodeId)>,
     last_fault: Option<EpisodeId>,
     has_actions: bool,
+    has_locks: bool,
     /// The latest receive, timeout or request.
     input: RecordId,
     counter: u64,
@@ -207,6 +229,10 @@ impl Episodes {
 
     /// Puts the record into an activity's episode. A new one is told only once it has a fact.
     fn extend(&mut self, event: &mut Event<'_, '_>, activity: Activity) -> EpisodeId {
+        let last_fault = match activity {
+            Activity::Locking(node) => self.client(node).last_fault,
+            _ => self.last_fault,
+        };
         let (slot, kind) = match activity {
             Activity::Election => (&mut self.election, &SEARCH),
             Activity::Reconnection => (&mut self.reconnection, &RECONNECTION),
@@ -216,7 +242,7 @@ impl Episodes {
                 (tree_op.map_or(&mut client.episode, |(_, episode)| episode), &SEQUEL)
             }
         };
-        slot.take_if(|episode| Some(*episode) < self.last_fault);
+        slot.take_if(|episode| Some(*episode) < last_fault);
         let episode = *slot.get_or_insert_with(|| {
             let episode = event.log.begin(kind, event.id);
             let new = event.log.episode_mut(episode);
@@ -268,13 +294,21 @@ impl Episodes {
         self.hide_first_election(event.log);
         if !matches!(event.cx.history.action(record), Some(Action::Request(_) | Action::Workload(_))) {
             self.last_fault = Some(action);
+            for node in 0..self.clients.len() as NodeId {
+                if !self.is_turn_undisturbed(event, node) {
+                    self.client(node).last_fault = Some(action);
+                }
+            }
         }
         let standings = self.standings_after(event);
         self.standings.insert(action, standings);
         if record.kind == RecordKind::Crash {
             match self.serving.get_mut(node) {
                 Some(status) => *status = None,
-                None => self.clients[node] = ClientState { has_crashed: true, ..ClientState::default() },
+                None => {
+                    self.clients[node] =
+                        ClientState { has_crashed: true, last_fault: Some(action), ..ClientState::default() }
+                }
             }
         }
     }
@@ -326,6 +360,6 @@ impl Narrator<ZkLock> for Episodes {
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        format!("{} {}", self.describe_locks(cx), self.describe_file_and_leader(cx, log))
+        format!("{} {}", self.describe_locks(cx), self.describe_file_and_leader(cx, log)).trim_start().into()
     }
 }

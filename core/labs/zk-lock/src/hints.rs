@@ -43,10 +43,13 @@ fn is_lock_node(path: &str) -> bool {
 /// The lock whose node a message is about.
 fn lock_of(message: &Message) -> Option<&str> {
     let path = match message {
-        Message::ToServer { says: ToServer::Request { op, .. }, .. } => match op {
-            Op::Create { path, .. } | Op::Delete { path, .. } | Op::Exists { path, .. } => path,
-            _ => return None,
-        },
+        Message::ToServer {
+            says:
+                ToServer::Request {
+                    op: Op::Create { path, .. } | Op::Delete { path, .. } | Op::Exists { path, .. }, ..
+                },
+            ..
+        } => path,
         Message::ToClient { says: ToClient::Push { what, .. }, .. } => match what {
             Push::Event { watch, .. } => &watch.path,
             Push::Answer { result: OpResult::Created(path, _), .. } => path,

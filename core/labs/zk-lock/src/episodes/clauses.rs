@@ -16,8 +16,14 @@ fn plural(predicate: &str) -> String {
         "has" => "have",
         _ => verb.trim_end_matches('s'),
     };
+    let each =
+        if rest.starts_with(" for ") && rest.trim_end_matches('s').ends_with(" increment") { " each" } else { "" };
     // A quotation is the user's text.
-    if rest.contains('"') { format!("{verb}{rest}") } else { format!("{verb}{}", rest.replace(" its ", " their ")) }
+    if rest.contains('"') {
+        format!("{verb}{rest}")
+    } else {
+        format!("{verb}{}{each}", rest.replace(" its ", " their "))
+    }
 }
 
 impl<'a> Clauses<'a> {

@@ -1,17 +1,17 @@
 //! Follows the clients: their requests, turns, connections and accesses to the file.
 
 use super::{
-    Activity, Cx, Episodes, Event, FAILURE, Fact, NOTIFICATION, REFUSED_READ, REFUSED_WRITE, REQUEST, SESSION_LOSS,
-    STALE_WRITE, TURN,
+    Activity, BATCH, Cx, Episodes, Event, FAILURE, Fact, NOTIFICATION, REFUSED_READ, REFUSED_WRITE, REQUEST,
+    SESSION_LOSS, STALE_WRITE, TURN,
 };
 use crate::file::FileOp;
 use crate::note::{AccessNote, ConnectionNote, ConnectionStatus, LockNote, LockStatus};
 use crate::setup::LockMode;
 
 use crate::{Message, Note, ToClient};
-use lightcone_trace::RecordId;
+use lightcone_trace::{NodeId, RecordId, RecordKind};
 
-/// An episode with this many facts takes no further request, and features no further access.
+/// An episode with this many facts features no further access.
 const FEATURED_FACTS_MAX: usize = 12;
 
 fn operation(cx: &Cx<'_>, request: RecordId) -> &'static str {
@@ -23,6 +23,20 @@ fn uses_file(operation: &str) -> bool {
 }
 
 impl Episodes {
+    /// Whether a client is in the middle of a turn that the current action has nothing to do with.
+    pub(super) fn is_turn_undisturbed(&self, event: &Event<'_, '_>, node: NodeId) -> bool {
+        let client = &self.clients[usize::from(node)];
+        let (Some(episode), Some(server)) = (client.episode, client.server) else { return false };
+        let is_unaffected =
+            |peer: &NodeId| *peer != event.record.node && event.log.faults().obstacle(*peer, node).is_none();
+        !matches!(event.record.kind, RecordKind::Drop | RecordKind::Act)
+            && client.held_claim().is_some()
+            && !client.jobs.is_empty()
+            && [node, server, event.cx.ctx.setup.file_node()].iter().all(is_unaffected)
+            && self.leader().as_ref().is_some_and(is_unaffected)
+            && !self.facts(episode).iter().any(|(_, fact)| matches!(fact, Fact::MessageLost | Fact::Stalled(_)))
+    }
+
     pub(super) fn on_request(&mut self, event: &mut Event<'_, '_>) {
         self.hide_first_election(event.log);
         let (cx, node, name) = (event.cx, event.record.node, operation(event.cx, event.id));
@@ -32,9 +46,15 @@ impl Episodes {
             !is_tree_op
                 && cx.history.trace.record(first).at_us == event.record.at_us
                 && operation(cx, first) == name
-                && self.facts(latest).len() < FEATURED_FACTS_MAX
+                && self
+                    .facts(latest)
+                    .iter()
+                    .all(|&(id, fact)| fact != Fact::Busy && cx.history.trace.record(id).node != node)
         });
         let episode = simultaneous.unwrap_or_else(|| event.log.begin(&REQUEST, event.id));
+        if simultaneous.is_some() {
+            event.log.episode_mut(episode).kind = &BATCH;
+        }
         self.add_fact(event, episode, Fact::Requested);
         let client = self.client(node);
         let is_busy = uses_file(name) && client.jobs.iter().any(|&job| uses_file(operation(cx, job)));
@@ -43,9 +63,11 @@ impl Episodes {
             client.has_used_tree = true;
         } else {
             client.jobs.push_back(event.id);
-            client.episode = if is_busy { client.episode } else { Some(episode) };
         }
-        if is_busy || !client.is_connected && client.session != 0 {
+        if !is_tree_op && !is_busy || name == "close" {
+            (client.episode, client.is_between_turns) = (Some(episode), false);
+        }
+        if is_busy || !client.is_connected && !client.is_closed {
             self.add_fact(event, episode, if is_busy { Fact::Busy } else { Fact::Disconnected });
         }
     }
@@ -80,6 +102,8 @@ impl Episodes {
 
     pub(super) fn on_lock(&mut self, event: &mut Event<'_, '_>, lock: &LockNote) {
         let node = event.record.node;
+        self.has_locks = true;
+        self.client(node).is_between_turns = lock.status == LockStatus::Released && lock.was_granted;
         let claims = &mut self.client(node).claims;
         claims.retain(|claim| claim.node != lock.node);
         claims.extend(matches!(lock.status, LockStatus::Waiting | LockStatus::Granted).then(|| lock.clone()));
@@ -105,14 +129,24 @@ impl Episodes {
                 && matches!(fact, Fact::Notified { .. } | Fact::Granted { .. })
         });
         let is_notified = matches!(own, Some((_, Fact::Notified { .. })));
-        let is_alone = facts.iter().filter(|(_, fact)| *fact == Fact::Requested).count() == 1;
+        let is_alone = own.is_none() && facts.iter().filter(|(_, fact)| *fact == Fact::Requested).count() == 1;
         let episode = match current
             .filter(|&episode| is_notified && [&NOTIFICATION, &TURN].contains(&event.log.episode(episode).kind))
         {
-            Some(episode) => episode,
+            Some(episode) => {
+                event.log.episode_mut(episode).joined_to = None;
+                episode
+            }
             None => {
                 let turn = event.log.begin(&TURN, event.id);
                 event.log.episode_mut(turn).joined_to = current.filter(|_| is_alone);
+                // A grant that follows its request directly implies an empty queue.
+                if is_alone
+                    && current == turn.checked_sub(1)
+                    && let Some(facts) = self.facts.get_mut(turn - 1)
+                {
+                    facts.retain(|(_, fact)| !matches!(fact, Fact::Queued { is_first: true, .. }));
+                }
                 turn
             }
         };
@@ -177,26 +211,47 @@ impl Episodes {
                 let previous = client.server.replace(connection.server);
                 let is_new_session = std::mem::replace(&mut client.session, connection.session) == 0;
                 if previous.is_some() || client.has_crashed {
+                    // What a request leads to must not be told before the request.
+                    let request = client.jobs.back().copied();
+                    self.reconnection.take_if(|episode| Some(event.log.episode(*episode).first) < request);
                     let activity = if is_new_session { Activity::TreeOp(node) } else { Activity::Reconnection };
                     let episode = self.tell(event, activity, Fact::Connected { previous, is_new_session });
                     self.feature_input(event, episode);
+                    let client = self.client(node);
+                    if !client.jobs.is_empty() && client.held_claim().is_none() {
+                        (client.episode, client.is_between_turns) = (Some(episode), false);
+                    }
                 }
             }
             ConnectionStatus::Suspended => {
+                let (obstacle, has_lost_heartbeat) =
+                    (event.log.faults().obstacle(connection.server, node), client.has_lost_heartbeat);
                 // Connections that break together are told together.
                 let facts = self.reconnection.map_or(&[][..], |episode| self.facts(episode));
-                if facts.iter().all(|(_, fact)| *fact != Fact::Suspended)
+                if facts.iter().all(|(_, fact)| !matches!(fact, Fact::Suspended { .. }))
                     || facts.iter().any(|(id, _)| history.trace.record(*id).node == node)
+                    || facts.iter().any(|(_, fact)| matches!(fact, Fact::Connected { .. }))
                 {
                     self.reconnection = None;
                 }
-                self.tell(event, Activity::Reconnection, Fact::Suspended);
+                let episode =
+                    self.tell(event, Activity::Reconnection, Fact::Suspended { obstacle, has_lost_heartbeat });
+                // Without a leader, the step of the fault is about the election.
+                event.log.episode_mut(episode).joined_to.take_if(|_| has_lost_heartbeat || self.leader().is_none());
             }
             ConnectionStatus::Lost => {
                 client.session = 0;
                 let input = history.message(history.trace.record(self.input));
                 let is_told = matches!(input, Some(Message::ToClient { says: ToClient::Expired, .. }));
-                self.client(node).episode = Some(self.begin(event, &SESSION_LOSS));
+                let loss = self.begin(event, &SESSION_LOSS);
+                if self
+                    .client(node)
+                    .episode
+                    .replace(loss)
+                    .is_some_and(|previous| event.log.episode(previous).kind.is_headline)
+                {
+                    event.log.episode_mut(loss).joined_to = None;
+                }
                 let episode = self.tell(event, Activity::Locking(node), Fact::SessionLost { is_told });
                 if is_told {
                     self.feature_input(event, episode);

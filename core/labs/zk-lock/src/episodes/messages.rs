@@ -1,18 +1,23 @@
 //! Sorts messages into episodes, and picks those that tell the story.
 
-use super::{Activity, Episodes, Event, Fact, NOTIFICATION, REQUEST, SEQUEL};
+use super::{Activity, Episodes, Event, Fact, NOTIFICATION, REQUEST};
 use crate::file::AccessResult;
 use crate::note::LockStatus;
 use crate::tree::{self, Op, Watch};
 use crate::{Message, Push, ToClient, ToServer, Zab};
+use lightcone_protocol::episodes::EpisodeId;
 use lightcone_trace::frame::Status;
-use lightcone_trace::{NodeId, RecordKind};
+use lightcone_trace::{DropReason, NodeId, Record, RecordKind, drop_reason};
 
 /// Where the records of a message belong.
 enum Owner {
     Activity(Activity),
     Cause,
     Nobody,
+}
+
+fn is_random_loss(record: &Record) -> bool {
+    record.kind == RecordKind::Drop && drop_reason(record) == DropReason::Loss
 }
 
 impl Episodes {
@@ -71,6 +76,7 @@ impl Episodes {
             }
             return;
         }
+        self.track_heartbeat(record, message, envelope.from, envelope.to);
         let activity = match self.owner_of(message, envelope.from, envelope.to) {
             Owner::Activity(activity) => activity,
             Owner::Cause => return,
@@ -81,7 +87,32 @@ impl Episodes {
         if is_timed && record.cause == self.input && event.log.owner(self.input).is_none() {
             event.log.assign(self.input, Some(episode));
         }
-        let (Activity::Locking(client) | Activity::TreeOp(client)) = activity else { return };
+        match activity {
+            Activity::Locking(client) | Activity::TreeOp(client) => {
+                self.on_client_message(event, message, client, episode)
+            }
+            Activity::Reconnection if is_random_loss(record) => self.add_fact(event, episode, Fact::MessageLost),
+            _ => {}
+        }
+    }
+
+    fn track_heartbeat(&mut self, record: &Record, message: &Message, from: NodeId, to: NodeId) {
+        match message {
+            Message::ToServer { says: ToServer::Ping { .. }, .. } if is_random_loss(record) => {
+                self.client(from).has_lost_heartbeat = true
+            }
+            Message::ToClient {
+                says: ToClient::Pong { .. } | ToClient::Connected { .. } | ToClient::Closed, ..
+            } if record.kind == RecordKind::Receive => self.client(to).has_lost_heartbeat = false,
+            Message::ToClient { says: ToClient::Pong { .. }, .. } if is_random_loss(record) => {
+                self.client(to).has_lost_heartbeat = true
+            }
+            _ => {}
+        }
+    }
+
+    fn on_client_message(&mut self, event: &mut Event<'_, '_>, message: &Message, client: NodeId, episode: EpisodeId) {
+        let (record, envelope) = (event.record, event.cx.history.trace.message(event.record.message));
         let has_fact = |fact: Fact| self.facts(episode).iter().rev().any(|(_, known)| *known == fact);
         let is_featured = match (record.kind, message) {
             (RecordKind::Send, _) if event.log.faults().status(envelope.to) == Status::Paused => {
@@ -98,9 +129,9 @@ impl Episodes {
             (RecordKind::Receive, Message::ToServer { says: ToServer::Request { cxid, op, .. }, .. }) => {
                 let is_new = std::mem::replace(&mut self.client(client).arrived_cxid, *cxid) != *cxid;
                 let joins = matches!(op, Op::Create { kind, .. } if kind.sequential)
-                    && [&REQUEST, &SEQUEL].contains(&event.log.episode(episode).kind)
+                    && !self.client(client).is_between_turns
                     && self.client(client).featured_create.replace(episode) != Some(episode);
-                joins || is_new && (activity == Activity::TreeOp(client) || matches!(op, Op::Delete { .. }))
+                joins || is_new && (self.client(client).is_tree_op || matches!(op, Op::Delete { .. }))
             }
             (RecordKind::Receive, Message::Accessed { verdict, .. }) => {
                 matches!(verdict, AccessResult::Rejected { .. })
@@ -143,6 +174,11 @@ impl Episodes {
         event.log.feature(event.id);
         if let Some(ahead) = ahead {
             self.add_fact(event, episode, Fact::StillBehind(ahead));
+            // A wake-up that changes nothing needs no step of its own.
+            if *event.log.episode(episode).kind == NOTIFICATION {
+                event.log.episode_mut(episode).joined_to =
+                    episode.checked_sub(1).filter(|&previous| *event.log.episode(previous).kind == REQUEST);
+            }
         }
         if is_waiter {
             self.client(node).episode = Some(episode);

@@ -1,7 +1,7 @@
 //! Follows the ensemble: its elections and transactions, and what a fault means for it.
 
-use super::{Activity, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, Standing, TURN};
-use crate::note::{LockStatus, StatusNote};
+use super::{Activity, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, Standing};
+use crate::note::StatusNote;
 use crate::tree::TreeChange;
 use crate::{Entry, ServerState};
 use lightcone_trace::frame::Status;
@@ -32,7 +32,9 @@ impl Episodes {
         let has_fact =
             |fact| self.election.is_some_and(|episode| self.facts(episode).iter().any(|(_, known)| *known == fact));
         let is_new_leader = status.serving && status.state == ServerState::Leading;
-        if (before.is_some() || is_new_leader) && (has_fact(Fact::Leading) || has_fact(Fact::Following)) {
+        let is_over = has_fact(Fact::Leading) || has_fact(Fact::Following);
+        let has_only_late_votes = self.election.is_some_and(|episode| self.facts(episode).is_empty());
+        if before.is_some() && (is_over || has_only_late_votes) || is_new_leader && is_over {
             self.election = None;
         }
         let episode = self.extend(event, Activity::Election);
@@ -42,6 +44,11 @@ impl Episodes {
             election.kind = if self.epoch == 0 { &FIRST_ELECTION } else { &ELECTION };
             election.round = Some(Hue::Amber);
             self.epoch = self.epoch.max(status.epoch);
+            // What the new leader commits is told after its election.
+            self.clients
+                .iter_mut()
+                .filter(|client| client.held_claim().is_none())
+                .for_each(|client| client.episode = None);
         } else if status.serving && event.log.episode(episode).round.is_none() {
             self.add_fact(event, episode, Fact::Following);
             self.feature_input(event, episode);
@@ -60,8 +67,7 @@ impl Episodes {
                 let ahead = self.queues.predecessor(node).map(|ahead| ahead.client);
                 let obstacle = ahead.and_then(|ahead| event.log.faults().obstacle(ahead, server));
                 let is_first = self.queues.of_lock(&node.lock).next().is_some_and(|first| first.path == node.path);
-                // Queueing again for the next increment goes without saying.
-                if *event.log.episode(episode).kind != TURN || obstacle.is_some() {
+                if !self.client(node.client).is_between_turns || obstacle.is_some() {
                     self.add_fact(event, episode, Fact::Queued { client: node.client, ahead, obstacle, is_first });
                 }
                 return;
@@ -72,9 +78,20 @@ impl Episodes {
                 let is_old =
                     self.client(client).session != session && event.log.faults().status(client) != Status::Crashed;
                 self.add_fact(event, episode, Fact::Expired { client, obstacle, is_old });
-                (episode, session)
+                (episode, Some(session))
             }
-            (&TreeChange::Close { session, client, .. }, _) => (self.extend(event, Activity::TreeOp(client)), session),
+            (&TreeChange::Close { session, client, .. }, _) => {
+                (self.extend(event, Activity::TreeOp(client)), Some(session))
+            }
+            (TreeChange::Delete { .. }, Some(node)) => {
+                let client = entry.txn.origin.map_or(node.client, |origin| origin.client);
+                let episode = self.extend(event, self.requesting_activity(client));
+                // Only a delete that was held up, or made by hand, needs telling.
+                if self.facts(episode).iter().rev().any(|(_, fact)| *fact == Fact::Left) {
+                    return;
+                }
+                (episode, None)
+            }
             _ => return,
         };
         for node in nodes {
@@ -82,7 +99,7 @@ impl Episodes {
                 self.queues.of_lock(&node.lock).next().filter(|next| next.seq > node.seq).map(|next| next.client);
             self.add_fact(event, episode, Fact::NodeDeleted { client: node.client, seq: node.seq, next });
         }
-        if let Some(node) = self.queues.nodes.iter().find(|node| node.session == session) {
+        if let Some(node) = self.queues.nodes.iter().find(|node| Some(node.session) == session) {
             self.add_fact(event, episode, Fact::NodeStays(node.seq));
         }
     }
@@ -101,7 +118,7 @@ impl Episodes {
     }
 
     fn client_standing(&self, client: NodeId) -> Standing {
-        match self.clients[usize::from(client)].claims.iter().find(|claim| claim.status == LockStatus::Granted) {
+        match self.clients[usize::from(client)].held_claim() {
             Some(claim) if self.queues.find(&claim.node).is_some() => Standing::Holder,
             Some(_) => Standing::FormerHolder,
             None if self.queues.nodes.iter().any(|node| node.client == client) => Standing::Queued,
@@ -119,7 +136,13 @@ impl Episodes {
                 vec![(node, Standing::Server { is_leader: self.leader() == Some(node), has_majority })]
             }
             RecordKind::Crash | RecordKind::Pause | RecordKind::Resume if clients.contains(&node) => {
-                vec![(node, self.client_standing(node))]
+                let client = &self.clients[usize::from(node)];
+                let is_interrupted =
+                    event.record.kind == RecordKind::Crash && client.jobs.len() + client.tree_ops.len() > 0;
+                [(node, self.client_standing(node))]
+                    .into_iter()
+                    .chain(is_interrupted.then_some((node, Standing::Interrupted)))
+                    .collect()
             }
             RecordKind::Partition => {
                 let splits_servers = setup.servers.all().any(|server| !faults.is_connected(0, server));

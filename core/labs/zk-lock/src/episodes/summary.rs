@@ -104,7 +104,8 @@ pub(super) fn describe_effect(
             (Standing::FormerHolder, Crash) => "had already lost the lock",
             (Standing::FormerHolder, _) => "believes that the lock is still its own",
             (_, Resume) => continue,
-            (Standing::Queued, _) => "has a node in the queue",
+            (Standing::Queued, _) => "keeps its place in the queue for now",
+            (Standing::Interrupted, _) => "abandons its unfinished work",
             (Standing::Idle, _) => "holds no lock",
         };
         clauses.add(subject, predicate);
@@ -155,7 +156,7 @@ impl Episodes {
         states.sort();
         states.dedup();
         let mut clauses = Clauses::default();
-        if states.iter().all(|(is_waiting, ..)| *is_waiting) {
+        if self.has_locks && states.iter().all(|(is_waiting, ..)| *is_waiting) {
             clauses.add_sentence("Nobody holds a lock");
         }
         let has_many_waiters = states.iter().filter(|(is_waiting, ..)| *is_waiting).count() > LISTED_MAX;

@@ -1,7 +1,7 @@
 //! The sentences and the heading of one episode.
 
 use super::clauses::Clauses;
-use super::{Cx, Fact, Obstacle, REQUEST, TURN};
+use super::{BATCH, Cx, Fact, Obstacle, REQUEST, TURN};
 use crate::file::FileOp;
 use crate::note::{AccessNote, ClientReplyNote, LockStatus};
 use crate::setup::{self, DEFAULT_LOCK_PATH, Job, LockMode};
@@ -67,6 +67,7 @@ pub(super) fn message_noun(message: &Message) -> Option<&'static str> {
         Message::Access(request) if request.op.is_read() => "read",
         Message::Access(_) => "write",
         Message::Notification { .. } => "vote",
+        Message::ToServer { says: ToServer::Connect { .. }, .. } => "connection request",
         _ => return None,
     })
 }
@@ -151,15 +152,28 @@ impl Writer<'_, '_> {
                     .facts
                     .iter()
                     .any(|&(reply, fact)| fact == Fact::Replied && cx.history.trace.record(reply).cause == id);
-                let is_released = matches!(job, Job::Unlock(..)) && self.is_followed_by(id, |fact| fact == Fact::Left);
-                (!is_answered && !is_released).then(|| format!("asks {}", describe_job(&job)))?
+                let is_done = match job {
+                    // The close comes before the deletions that it causes.
+                    Job::Tree(Op::Close) if is_answered => return Some("closes its session".into()),
+                    Job::Unlock(..) => self.is_followed_by(id, |fact| fact == Fact::Left),
+                    Job::Append { .. } | Job::Write { .. } | Job::Read { .. } => {
+                        matches!(self.facts, [_, (_, Fact::Accessed { .. })])
+                    }
+                    _ => false,
+                };
+                (!is_answered && !is_done).then(|| format!("asks {}", describe_job(&job)))?
             }
             (Fact::Busy, _) => "has to finish its earlier work first".into(),
-            (Fact::Disconnected, _) => "has to reconnect".into(),
+            (Fact::Disconnected, _) => "waits for a connection".into(),
+            (Fact::Replied, Some(Note::Replied(reply)))
+                if matches!(reply.job, Job::Tree(Op::Close)) && self.facts[0].0 == record.cause =>
+            {
+                return None;
+            }
             (Fact::Replied, Some(Note::Replied(reply))) => describe_reply(reply),
             (Fact::Replied, Some(Note::Nested(nested))) => {
-                let verb = if nested.acquired { "raises" } else { "lowers" };
-                format!("{verb} its hold count on {} to {}", lock_name(&nested.path), nested.hold_count)
+                let verb = if nested.acquired { "re-enters" } else { "unlocks but keeps" };
+                format!("{verb} {}, with a hold count of {}", lock_name(&nested.path), nested.hold_count)
             }
             (Fact::Notified { is_waiter: true }, _) => "is woken by its watch".into(),
             (Fact::Notified { .. }, _) => {
@@ -195,6 +209,18 @@ impl Writer<'_, '_> {
                 (true, true) => format!("gives up {}", lock_name(&lock.path)),
                 (true, false) => "loses its place in the queue".into(),
             },
+            _ => return self.ensemble_predicate(fact, cx.history.note(record)),
+        })
+    }
+
+    /// Like [`Writer::predicate`], for connections and elections.
+    fn ensemble_predicate(&self, fact: Fact, note: Option<&Note>) -> Option<String> {
+        let name = |node: NodeId| self.cx.ctx.name(node);
+        let is_one_of_many =
+            || self.facts.iter().filter(|(_, fact)| matches!(fact, Fact::Suspended { .. })).count() > 2;
+        Some(match (fact, note) {
+            (Fact::Connected { .. }, _) if is_one_of_many() => "reconnects".into(),
+            (Fact::Suspended { .. }, _) if is_one_of_many() => "is disconnected".into(),
             (Fact::Stalled(node), _) => format!("waits for {}", with_obstacle(name(node), Some("paused"))),
             (Fact::Connected { is_new_session: true, .. }, _) => "opens a new session".into(),
             (Fact::Connected { previous, .. }, Some(Note::Connection(connection))) => match previous {
@@ -203,7 +229,12 @@ impl Writer<'_, '_> {
                 }
                 _ => format!("reconnects to {}", name(connection.server)),
             },
-            (Fact::Suspended, _) => "loses its connection".into(),
+            (Fact::Suspended { obstacle, has_lost_heartbeat }, Some(Note::Connection(connection))) => {
+                // Either of the two may be the one that is cut off.
+                let server = with_obstacle(name(connection.server), obstacle.filter(|obstacle| *obstacle != "cut off"));
+                let reason = if has_lost_heartbeat && obstacle.is_none() { " after a lost heartbeat" } else { "" };
+                format!("loses its connection to {server}{reason}")
+            }
             (Fact::SessionLost { is_told: true }, _) => "learns that its session has expired".into(),
             (Fact::SessionLost { .. }, _) => "sees its session time out on its own clock".into(),
             (Fact::Looking { was_leader: true, has_majority: false }, _) => "steps down for lack of a majority".into(),
@@ -233,7 +264,7 @@ impl Writer<'_, '_> {
                 },
             ),
             Fact::Expired { client, obstacle, is_old } => clauses.add_sentence(match obstacle {
-                _ if is_old => format!("A session that {} does not use expires", name(client)),
+                _ if is_old => format!("An abandoned session of {} expires", name(client)),
                 Some(obstacle) => format!("{}'s session expires while it is {obstacle}", name(client)),
                 None => format!("{}'s session expires, as the leader has not heard from it in time", name(client)),
             }),
@@ -299,7 +330,7 @@ impl Writer<'_, '_> {
             && woken.is_empty()
         {
             let waiters = ctx.names.iter().enumerate().filter(|(node, _)| waiters >> node & 1 == 1);
-            waiters.for_each(|(_, name)| self.clauses.add(name, "waits"));
+            waiters.for_each(|(_, name)| self.clauses.add(name, "waits meanwhile"));
         }
     }
 }
@@ -328,7 +359,7 @@ pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) 
                 let times = if count == 2 { "twice".into() } else { count_in_words(count, "", "times") };
                 format!("{message} is lost {times} {reason}")
             }
-            count => capitalised(&format!("{} are lost {reason}", count_in_words(count, "", "client messages"))),
+            count => capitalised(&format!("{} are lost {reason}", count_in_words(count, "", "requests or replies"))),
         });
     }
 }
@@ -339,20 +370,21 @@ fn heading(cx: &Cx<'_>, kind: &EpisodeKind, facts: &Facts) -> Option<String> {
         let holder = name_at(cx, grants.next()?.0);
         return Some(if grants.next().is_some() { "Shared turn".into() } else { format!("{holder}'s turn") });
     }
-    if *kind == REQUEST {
+    if *kind == REQUEST || *kind == BATCH {
         return Some(match facts.iter().filter(|(_, fact)| *fact == Fact::Requested).count() {
             1 => match job_of(cx, cx.history.trace.record(facts[0].0))? {
+                Job::Tree(Op::List { .. }) => "List".into(),
                 job @ (Job::Unlock(..) | Job::Cancel(_) | Job::Tree(_)) => capitalised(job.name()),
                 _ => "Request".into(),
             },
             count => capitalised(&count_in_words(count, "", "requests")),
         });
     }
-    let heading = match facts.last()?.1 {
+    let heading = match facts.iter().rfind(|(_, fact)| *fact != Fact::MessageLost).or(facts.last())?.1 {
         Fact::Following => "Rejoining",
-        Fact::Looking { .. } => "Leader lost",
+        Fact::Looking { .. } => "Leader search",
         Fact::Leading => "Election",
-        Fact::Suspended => "Disconnection",
+        Fact::Suspended { .. } => "Disconnection",
         _ if *kind == super::EXPIRY => "Expiry",
         _ if *kind != super::SEQUEL => return None,
         Fact::Connected { .. } => "New session",

@@ -43,7 +43,7 @@ fn every_leader_grant_expiry_and_write_is_told_in_its_step() {
         check_against_trace(&play(&builtin.json()));
     }
     // The built-in scenarios cover the settings and the switches.
-    for (seed, builtin) in (0..scaled_cases(120)).zip(SPEC.scenarios.iter().cycle().step_by(11)) {
+    for (seed, builtin) in (0..scaled_cases(80)).zip(SPEC.scenarios.iter().cycle().step_by(11)) {
         let setup = parse(&builtin.json()).expect("the scenario is valid").setup;
         check_against_trace(&run(random_scenario(&LAB, &setup, seed)));
     }
