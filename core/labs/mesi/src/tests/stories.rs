@@ -42,7 +42,7 @@ fn check_against_trace(run: &Run) {
 #[test]
 fn every_result_and_change_of_state_is_told_in_its_step() {
     // The built-in scenarios cover the variants and the switches.
-    for (seed, builtin) in (0..scaled_cases(300)).zip(SPEC.scenarios.iter().cycle().step_by(7)) {
+    for (seed, builtin) in (0..scaled_cases(120)).zip(SPEC.scenarios.iter().cycle().step_by(7)) {
         let setup = parse(&builtin.json()).expect("the scenario is valid").setup;
         check_against_trace(&run(random_scenario(&LAB, &setup, seed)));
     }
