@@ -1,16 +1,17 @@
-//! Hints for the diagram: the owner's band follows one message, and roles stand under the lanes' names.
+//! Hints for the diagram: a broker has a track for each queue, whose band follows the message that it has handled last.
 
 use super::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
 use super::stored_message::{Id, MessagePhase, StoredMessage};
 use super::{BrokerReply, ClientRequest, Ctx, Message, Note, Queue, labels};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::millis_text;
-use lightcone_lab_common::labels::shorten;
-use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_lab_common::labels::{short_name, shorten};
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 type Cx<'a> = HintContext<'a, Queue>;
 
@@ -18,11 +19,68 @@ type Cx<'a> = HintContext<'a, Queue>;
 pub(super) struct Hints {
     /// The text of each message.
     bodies: BTreeMap<Id, String>,
-    /// The band of each broker that has a message, and the message that it follows.
-    followed: BTreeMap<NodeId, (Id, BandHint)>,
+    brokers: BTreeMap<NodeId, BrokerLane>,
+    /// The tracks whose bands the current record changes.
+    changed_queues: Vec<Rc<str>>,
+    /// The broker that has become each queue's owner last.
+    owners: BTreeMap<Rc<str>, NodeId>,
     /// The message that each consumer received last.
     received: BTreeMap<NodeId, Id>,
-    first_owner: Option<NodeId>,
+    has_owner_changed: bool,
+    roles: Roles,
+}
+
+#[derive(Clone, Default)]
+struct BrokerLane {
+    tracks: BTreeMap<Rc<str>, Track>,
+    /// A band such as "Joining", which covers all tracks.
+    status: Option<BandHint>,
+    /// The status with which the broker has started, until it changes.
+    initial_status: Option<BandHint>,
+}
+
+#[derive(Clone, Default)]
+struct Track {
+    is_owner: bool,
+    /// The unacknowledged messages on the broker's disk.
+    copies: BTreeSet<Id>,
+    /// The state of the message that the owner has handled last.
+    message_band: Option<BandHint>,
+}
+
+/// A role stands for the whole run, so "owner" and "replica" are used only while one queue stays on the same brokers.
+#[derive(Clone, Default)]
+enum Roles {
+    #[default]
+    Unassigned,
+    Assigned {
+        replicas: Vec<NodeId>,
+    },
+    Withdrawn,
+}
+
+fn has_tracks(cx: &Cx<'_>) -> bool {
+    matches!(cx.ctx.roles.get(usize::from(cx.record.node)), Some(&"broker" | &"store"))
+}
+
+/// The queue that a record is about.
+fn queue_of<'a>(cx: &Cx<'a>) -> Option<&'a Rc<str>> {
+    match cx.note() {
+        Some(Note::Moved(transition)) => Some(&transition.queue),
+        Some(Note::Saved(saved)) => saved.items.first().map(|item| &item.queue),
+        Some(Note::Serves { queue, .. } | Note::Dropped(queue, _)) => Some(queue),
+        _ => match cx.history.message(cx.record)? {
+            Message::Ask { ask, .. } | Message::Route { ask, .. } => Some(ask.queue()),
+            Message::Copy { queue, .. }
+            | Message::Offer { queue, .. }
+            | Message::Stored { queue, .. }
+            | Message::Mark { queue, .. }
+            | Message::Marked { queue, .. }
+            | Message::Fetch { queue }
+            | Message::Commit { queue, .. } => Some(queue),
+            Message::Answer { .. } | Message::Heartbeat { .. } => None,
+        },
+    }
 }
 
 const UPDATES: &str = "later updates to replicas";
@@ -96,16 +154,43 @@ impl Hints {
             DeliveryState::Dead => (Hue::Purple, "a dead letter".into(), "Dead"),
             DeliveryState::Delayed => (Hue::Grey, "delayed".into(), "Delayed"),
         };
-        BandHint::new(hue, &[&format!("{name} is {state}"), &format!("{name}: {}", word.to_lowercase()), word])
+        let sentence = format!("{name} is {state}");
+        let with_queue = format!("Owns {}: {sentence}", short_name(&transition.queue));
+        BandHint::new(hue, &[&with_queue, &sentence, &format!("{name}: {}", word.to_lowercase()), word])
     }
 
-    /// Follows the message that a broker has handled last. Returns whether its band may have changed.
-    fn follow(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) -> bool {
+    fn change_track(&mut self, node: NodeId, queue: &Rc<str>) -> &mut Track {
+        if !self.changed_queues.contains(queue) {
+            self.changed_queues.push(Rc::clone(queue));
+        }
+        self.brokers.entry(node).or_default().tracks.entry(Rc::clone(queue)).or_default()
+    }
+
+    fn track(&self, node: NodeId, queue: &str) -> Option<&Track> {
+        self.brokers.get(&node)?.tracks.get(queue)
+    }
+
+    fn set_owner(&mut self, node: NodeId, queue: &Rc<str>, is_owner: bool, hints: &mut Vec<Hint>) {
+        if self.track(node, queue).is_some_and(|track| track.is_owner == is_owner) {
+            return;
+        }
+        let track = self.change_track(node, queue);
+        (track.is_owner, track.message_band) = (is_owner, None);
+        if is_owner && self.owners.insert(Rc::clone(queue), node).is_some_and(|previous| previous != node) {
+            self.has_owner_changed = true;
+            hints.push(Hint::Callout("Becomes owner".into()));
+        }
+    }
+
+    fn update_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         match cx.note() {
-            _ if cx.record.kind == RecordKind::Crash => drop(self.followed.remove(&node)),
+            Some(Note::Asked(asked)) if !matches!(asked.result, RequestResult::Forwarded | RequestResult::Dropped) => {
+                self.set_owner(node, asked.request.queue(), true, hints);
+            }
+            Some(Note::Serves { queue, from_now, .. }) => self.set_owner(node, queue, *from_now, hints),
             Some(Note::Moved(transition)) => {
-                self.followed.insert(node, (transition.id, self.state_band(cx.ctx, transition)));
+                self.change_track(node, &transition.queue).message_band = Some(self.state_band(cx.ctx, transition));
                 if transition.reason == MoveReason::Expired {
                     hints.push(Hint::Callout("Timeout".into()));
                 }
@@ -116,19 +201,53 @@ impl Hints {
                 }
                 for item in saved.items.iter() {
                     self.learn(item);
-                    let is_replica = self.followed.get(&node).is_none_or(|(_, band)| band.hue == Hue::Grey);
-                    if item.phase == MessagePhase::Live && is_replica {
-                        let long = format!("Has a copy of {}", self.name(cx.ctx, item.id));
-                        self.followed.insert(node, (item.id, BandHint::new(Hue::Grey, &[&long, "Has a copy", "Copy"])));
-                    } else if is_replica && self.followed.get(&node).is_some_and(|(id, _)| *id == item.id) {
-                        self.followed.remove(&node);
+                    let copies = &mut self.change_track(node, &item.queue).copies;
+                    if item.phase == MessagePhase::Live {
+                        copies.insert(item.id);
+                    } else {
+                        copies.remove(&item.id);
                     }
                 }
             }
-            Some(Note::Dropped(..) | Note::Serves { from_now: false, .. }) => drop(self.followed.remove(&node)),
-            _ => return false,
+            Some(Note::Dropped(queue, ids)) => self.change_track(node, queue).copies.retain(|id| !ids.contains(id)),
+            _ => {}
         }
+    }
+
+    /// Returns whether the status has changed, and with it every track.
+    fn update_status(&mut self, cx: &Cx<'_>) -> bool {
+        let (status, is_crash) = (self.band(cx, cx.band), cx.record.kind == RecordKind::Crash);
+        let lane = self.brokers.entry(cx.record.node).or_default();
+        if lane.status == status && !is_crash && cx.record.kind != RecordKind::Restart {
+            return false;
+        }
+        if cx.record.kind == RecordKind::Boot {
+            lane.initial_status.clone_from(&status);
+        }
+        lane.status = status;
+        // Tracks that are added later replace the lane's band, so the status needs one now.
+        if let Some(queue) = self.owners.keys().next().filter(|_| lane.tracks.is_empty() && lane.status.is_some()) {
+            lane.tracks.insert(Rc::clone(queue), Track::default());
+        }
+        lane.tracks.values_mut().for_each(|track| track.is_owner &= !is_crash);
+        self.changed_queues = lane.tracks.keys().cloned().collect();
         true
+    }
+
+    fn track_band(&self, cx: &Cx<'_>, queue: &str) -> Option<BandHint> {
+        let lane = self.brokers.get(&cx.record.node).filter(|_| cx.record.kind != RecordKind::Crash)?;
+        let Some(track) = lane.tracks.get(queue).filter(|_| lane.status.is_none()) else { return lane.status.clone() };
+        if track.is_owner {
+            let idle = || BandHint::new(Hue::Teal, &[&format!("Owns {}", short_name(queue)), "Owner"]);
+            return Some(track.message_band.clone().unwrap_or_else(idle));
+        }
+        let name = self.name(cx.ctx, *track.copies.first()?);
+        Some(match track.copies.len() {
+            1 => BandHint::new(Hue::Grey, &[&format!("Has a copy of {name}"), "Has a copy", "Copy"]),
+            count => {
+                BandHint::new(Hue::Grey, &[&format!("Has copies of {count} messages"), &format!("{count} copies")])
+            }
+        })
     }
 
     fn band(&self, cx: &Cx<'_>, band: Option<Band>) -> Option<BandHint> {
@@ -142,7 +261,7 @@ impl Hints {
                 Some(BandHint::new(Hue::Purple, &[&capitalised(word)]))
             }
             Some("out") => Some(BandHint::new(Hue::Grey, &["Not in the ring", "Out"])),
-            _ => self.followed.get(&node).map(|(_, band)| band.clone()),
+            _ => None,
         }
     }
 
@@ -152,14 +271,32 @@ impl Hints {
             hints.push(Hint::Role(cx.record.node, cx.ctx.roles[usize::from(cx.record.node)]));
         }
         if let Some(Note::Asked(request)) = cx.note()
-            && let (Some(owner), RequestResult::Accepted, None) = (request.owner, request.result, self.first_owner)
+            && let (Some(owner), RequestResult::Accepted, Roles::Unassigned) =
+                (request.owner, request.result, &self.roles)
         {
-            self.first_owner = Some(owner);
-            hints.extend(request.replicas.iter().map(|&replica| Hint::Role(replica, "replica")));
+            let has_replicas = !cx.ctx.setup.shared_storage && !cx.ctx.setup.broken.no_replication;
+            self.roles = Roles::Assigned { replicas: request.replicas.clone() };
+            hints.extend(
+                request.replicas.iter().filter(|_| has_replicas).map(|&replica| Hint::Role(replica, "replica")),
+            );
             hints.push(Hint::Role(owner, "owner"));
             let mut brokers: Vec<NodeId> = (0..cx.ctx.setup.brokers.count() as NodeId).collect();
             brokers.sort_by_key(|broker| (*broker == owner, request.replicas.contains(broker)));
             hints.push(Hint::Order(brokers));
+        }
+        let Roles::Assigned { replicas } = &self.roles else { return };
+        let brokers = 0..cx.ctx.setup.brokers.count() as NodeId;
+        let has_other_role = |(node, lane): (&NodeId, &BrokerLane)| {
+            lane.tracks.values().any(|track| !track.copies.is_empty() && !replicas.contains(node))
+        };
+        let gives_up = matches!(cx.note(), Some(Note::Serves { from_now: false, .. } | Note::Dropped(..)));
+        if gives_up
+            || self.has_owner_changed
+            || self.owners.len() > 1
+            || self.brokers.range(brokers.clone()).any(has_other_role)
+        {
+            self.roles = Roles::Withdrawn;
+            hints.extend(brokers.map(|broker| Hint::Role(broker, "broker")));
         }
     }
 }
@@ -184,16 +321,34 @@ impl DiagramHints<Queue> for Hints {
             }
             hints.push(Hint::Message(id, self.message(cx, message)));
         }
+        self.changed_queues.clear();
+        self.update_tracks(cx, hints);
         self.assign_roles(cx, hints);
-        match cx.note() {
-            Some(Note::Failed { .. }) => hints.push(Hint::Callout("Fails".into())),
-            Some(Note::Serves { from_now: true, .. }) if self.first_owner.is_some_and(|owner| owner != node) => {
-                hints.push(Hint::Callout("Becomes owner".into()));
-            }
-            _ => {}
+        if let Some(Note::Failed { .. }) = cx.note() {
+            hints.push(Hint::Callout("Fails".into()));
         }
-        if self.follow(cx, hints) || cx.changes_band {
+        if has_tracks(cx) {
+            let may_change = cx.changes_band || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
+            if may_change && self.update_status(cx) || !self.changed_queues.is_empty() {
+                hints.push(Hint::Band(node, self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue))));
+            }
+        } else if cx.changes_band {
             hints.push(Hint::Band(node, self.band(cx, cx.band)));
         }
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        let (node, owner) = (cx.record.node, TrackOwner::Process(cx.record.node));
+        if !has_tracks(cx) {
+            return;
+        }
+        let lane = self.brokers.entry(node).or_default();
+        let initial =
+            if lane.initial_status == lane.status { lane.initial_status.clone() } else { lane.initial_status.take() };
+        for queue in &self.changed_queues {
+            hints.push(TrackHint::Declare(owner, Rc::clone(queue), initial.clone()));
+            hints.push(TrackHint::Band(owner, Rc::clone(queue), self.track_band(cx, queue)));
+        }
+        hints.extend(queue_of(cx).cloned().map(TrackHint::Subject));
     }
 }
