@@ -45,6 +45,7 @@ mod broker;
 mod checks;
 mod clients;
 mod compat;
+mod episodes;
 mod explain;
 mod hints;
 mod labels;
@@ -67,6 +68,7 @@ use clients::control::{ControlCall, ControlKind, ControlRequest, ControlResult};
 use clients::producer::Producer;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck, TimingAdvice, TracePrefix,
@@ -510,6 +512,10 @@ impl Presentation for Queue {
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::QueueNarrator::new(ctx.names.len())))
     }
 
     fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {

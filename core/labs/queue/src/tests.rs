@@ -5,3 +5,4 @@ mod golden;
 mod known_bugs;
 mod random;
 mod scenarios;
+mod stories;

@@ -9,7 +9,7 @@ use lightcone_test_support::scaled_cases;
 use lightcone_trace::{Action, RecordKind};
 
 /// Uses a single queue and a low delivery limit, so that dead letters are common.
-fn busy_scenario(seed: u64) -> Scenario {
+pub(super) fn busy_scenario(seed: u64) -> Scenario {
     let extra_setup = [
         r#""replicas":2"#,
         r#""storage":"shared""#,
