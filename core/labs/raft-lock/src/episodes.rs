@@ -27,8 +27,10 @@ struct ServerState {
     config: Config,
     /// The last election in which it campaigned.
     election: Option<EpisodeId>,
-    /// Whether it has missed entries for another reason than random loss.
-    is_behind: bool,
+    /// A bit for each leader whose entries it has missed, other than by random loss.
+    missed_from: u16,
+    /// Whether the network has lost an append or heartbeat for it since the last that arrived.
+    has_lost_heartbeat: bool,
     catch_up: Option<EpisodeId>,
     /// The transfer or change of members that it is working on.
     request: Option<EpisodeId>,
@@ -76,7 +78,8 @@ impl RaftNarrator {
             term: 0,
             config: ctx.setup.config,
             election: None,
-            is_behind: false,
+            missed_from: 0,
+            has_lost_heartbeat: false,
             catch_up: None,
             request: None,
         };
@@ -187,7 +190,7 @@ impl<'b> Observer<'_, 'b> {
             Some(Note::Applied(applied)) => self.on_applied(applied),
             Some(Note::Believes(locks)) => self.on_belief(locks),
             Some(Note::Replied(reply)) => self.on_client_reply(reply),
-            Some(Note::Served(_)) => self.on_server_reply(),
+            Some(Note::Served(reply)) => self.on_server_reply(reply),
             _ => {}
         }
         match record.kind {
@@ -210,7 +213,7 @@ impl<'b> Observer<'_, 'b> {
             (Receive, Message::AppendEntries { .. } | Message::InstallSnapshot { .. }) => {
                 self.on_append(from, message, note)
             }
-            (Drop, Message::AppendEntries { entries, .. }) if !entries.is_empty() => self.on_lost_entries(to),
+            (Drop, Message::AppendEntries { entries, .. }) => self.on_lost_append(from, to, !entries.is_empty()),
             (Receive | Drop, Message::AppendReply { result: Ok(_), .. }) => self.on_replication(),
             (Receive | Drop, Message::TimeoutNow { .. }) => self.on_timeout_now(from),
             (Send, Message::Ask { serial, ask, .. }) => self.on_ask_sent(to, *serial, ask),

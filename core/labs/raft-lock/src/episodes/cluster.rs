@@ -2,21 +2,27 @@
 
 use super::Observer;
 use crate::log::Entry;
-use crate::{AppendNote, AppendResult, AppliedEntry, Command, Index, Message, Note, PersistNote, Role};
+use crate::note::ReconfigureResult;
+use crate::{
+    AppendNote, AppendResult, AppliedEntry, Command, Index, Message, Note, PersistNote, Role, ServerReplyNote,
+};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{Action, DropReason, NodeId, RecordId, RecordKind, drop_reason};
 
 static CATCH_UP: EpisodeKind = EpisodeKind::new("catch-up", "catch-ups").folded_after(4).expanding_group();
 static OVERWRITE: EpisodeKind =
     EpisodeKind::new("overwritten log", "overwritten logs").folded_after(4).headline().expanding_group();
 static TRANSFER: EpisodeKind = EpisodeKind::new("transfer", "transfers").expanding_group();
+static METRICS: EpisodeKind = EpisodeKind::new("metrics query", "metrics queries").folded_after(1);
 static MEMBERS: EpisodeKind = EpisodeKind::new("change of members", "changes of members").expanding_group();
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct CatchUp {
-    pub(super) server: NodeId,
+    /// Bit masks of the followers that take part, and of those that lose entries.
+    pub(super) servers: u16,
+    pub(super) overwritten: u16,
     pub(super) leader: NodeId,
     /// It ends with this entry.
     target: Index,
@@ -25,7 +31,7 @@ pub(super) struct CatchUp {
     pub(super) snapshot: Option<Index>,
 }
 
-/// A transfer or a change of members. Each field is a record.
+/// A transfer, a change of members or a query. Each field is a record.
 #[derive(Clone, Copy, Default)]
 pub(super) struct ServerRequest {
     pub(super) reply: Option<RecordId>,
@@ -50,10 +56,10 @@ pub(super) struct ActionEffect {
 
 impl Observer<'_, '_> {
     pub(super) fn on_action(&mut self, action: EpisodeId) {
-        use RecordKind::{Act, Crash, Drop, Timeout};
+        use RecordKind::{Crash, Drop, Timeout};
         let (state, log, node) = (&*self.state, &*self.log, self.record.node);
         let action_taken = self.cx.history.action(self.record);
-        if matches!(action_taken, Some(lightcone_trace::Action::Request(_))) && self.record.kind == Act {
+        if matches!(action_taken, Some(Action::Request(_) | Action::Workload(_))) {
             return;
         }
         let leader = state.leader();
@@ -100,21 +106,25 @@ impl Observer<'_, '_> {
     pub(super) fn on_append(&mut self, leader: NodeId, message: &Message, note: Option<&Note>) {
         let Some(&Note::Appended(AppendNote { result })) = note else { return };
         let server = self.record.node;
+        self.server(server).has_lost_heartbeat = false;
         let (entries, last) = match message {
             Message::AppendEntries { entries, prev_index, .. } => (&entries[..], prev_index + entries.len() as Index),
             _ => (&[][..], 0),
         };
-        let progress = CatchUp { server, leader, ..CatchUp::default() };
+        let is_behind = self.server(server).missed_from & 1 << leader != 0;
+        let progress = CatchUp { leader, ..CatchUp::default() };
         match result {
-            AppendResult::Rejected { .. } => self.server(server).is_behind = true,
+            AppendResult::Rejected { .. } => self.server(server).missed_from |= 1 << leader,
             AppendResult::Snapshot { index, needed: true } => {
                 self.catch_up(CatchUp { snapshot: Some(index), ..progress }, index)
             }
-            AppendResult::Accepted { new, dropped, .. } if dropped > 0 || new > 0 && self.server(server).is_behind => {
+            AppendResult::Accepted { new, dropped, .. } if dropped > 0 || new > 0 && is_behind => {
                 self.catch_up(CatchUp { new, dropped, ..progress }, last);
             }
             AppendResult::Accepted { new, .. } if !entries.is_empty() => {
-                self.server(server).is_behind &= last < self.state.locks.index();
+                if last >= self.state.locks.index() {
+                    self.server(server).missed_from &= !(1 << leader);
+                }
                 let matters = new > 0 || last > self.state.locks.index();
                 let episode = entries.last().filter(|_| matters).and_then(|entry| self.episode_of_entry(leader, entry));
                 if episode.is_some() || !matters {
@@ -126,18 +136,26 @@ impl Observer<'_, '_> {
     }
 
     fn catch_up(&mut self, progress: CatchUp, last: Index) {
-        let CatchUp { server, leader, .. } = progress;
-        let open = self.server(server).catch_up;
+        let (server, leader) = (self.record.node, progress.leader);
+        // Followers that catch up at the same time share an episode.
+        let latest = (self.log.episodes().len() as EpisodeId).checked_sub(1);
+        let is_recent = |episode: &EpisodeId| {
+            self.record.at_us < self.at(self.first_of(*episode)).at_us + self.cx.ctx.setup.election_max_us
+        };
+        let own = self.state.server(server).catch_up;
+        let open = own.or(latest.filter(is_recent));
         let open = open.filter(|&open| self.state.catch_ups.get(open).is_some_and(|facts| facts.leader == leader));
         let episode = open.unwrap_or_else(|| {
             let episode = self.log.begin(&CATCH_UP, self.id);
             let cause = self.log.current_action().max(self.state.last_election).max(self.server(leader).request);
             self.log.episode_mut(episode).joined_to = cause;
             let target = self.state.locks.index();
-            self.state.catch_ups.insert(episode, CatchUp { server, leader, target, ..CatchUp::default() });
+            self.state.catch_ups.insert(episode, CatchUp { leader, target, ..CatchUp::default() });
             episode
         });
         let Some(facts) = self.state.catch_ups.get_mut(episode) else { return };
+        facts.servers |= 1 << server;
+        facts.overwritten |= u16::from(progress.dropped > 0) << server;
         facts.new += progress.new;
         facts.dropped += progress.dropped;
         facts.snapshot = progress.snapshot.or(facts.snapshot);
@@ -147,15 +165,18 @@ impl Observer<'_, '_> {
         }
         self.log.assign(self.id, Some(episode));
         self.log.decide(episode, self.id);
-        if open.is_none() || !is_behind {
+        if own != Some(episode) || !is_behind {
             self.log.feature(self.id);
         }
         let server = self.server(server);
-        (server.is_behind, server.catch_up) = (is_behind, is_behind.then_some(episode));
+        (server.missed_from, server.catch_up) = (u16::from(is_behind) << leader, is_behind.then_some(episode));
     }
 
-    pub(super) fn on_lost_entries(&mut self, follower: NodeId) {
-        self.server(follower).is_behind |= drop_reason(self.record) != DropReason::Loss;
+    pub(super) fn on_lost_append(&mut self, leader: NodeId, follower: NodeId, has_entries: bool) {
+        let reason = drop_reason(self.record);
+        let follower = self.server(follower);
+        follower.missed_from |= u16::from(has_entries && reason != DropReason::Loss) << leader;
+        follower.has_lost_heartbeat = matches!(reason, DropReason::Loss | DropReason::Act);
         self.on_replication();
     }
 
@@ -181,7 +202,7 @@ impl Observer<'_, '_> {
             return;
         }
         for (node, server) in (0..).zip(&mut self.state.servers) {
-            server.is_behind |= self.log.faults().status(node) == Status::Paused;
+            server.missed_from |= u16::from(self.log.faults().status(node) == Status::Paused) << self.record.node;
         }
         let Command::Configure(config) = *applied.entry.command else { return self.on_commit(applied) };
         let node = self.record.node;
@@ -212,8 +233,8 @@ impl Observer<'_, '_> {
     pub(super) fn on_server_request(&mut self) {
         let kind = match self.cx.history.request(self.record).map(|request| request.operation.name) {
             Some("transfer") => &TRANSFER,
-            Some("metrics") | None => return,
-            Some(_) => &MEMBERS,
+            Some("metrics") => &METRICS,
+            _ => &MEMBERS,
         };
         let episode = self.log.begin(kind, self.id);
         self.log.feature(self.id);
@@ -223,10 +244,12 @@ impl Observer<'_, '_> {
         self.server(self.record.node).request = open.or(Some(episode));
     }
 
-    pub(super) fn on_server_reply(&mut self) {
+    pub(super) fn on_server_reply(&mut self, reply: &ServerReplyNote) {
         let Some(episode) = self.log.owner(self.record.cause) else { return };
         let open = self.server(self.record.node).request.take_if(|open| *open == episode);
-        let is_continued = open.is_none() && self.first_of(episode) < self.state.last_fault;
+        let steps_down = matches!(reply, ServerReplyNote::Members { result: ReconfigureResult::Unknown, .. });
+        // After a fault or a repair, a later step tells how it ends.
+        let is_continued = (open.is_none() || steps_down) && self.first_of(episode) < self.state.last_fault;
         if let Some(request) = self.state.server_requests.get_mut(episode).filter(|_| !is_continued) {
             request.reply = Some(self.id);
             if request.commit.is_none() {

@@ -1,18 +1,19 @@
 //! Elections, won or failed, and leaders that step down.
 
 use super::Observer;
-use crate::{Note, Role, StatusNote, Term, VoteReason};
+use crate::{Config, Note, Role, StatusNote, Term, VoteReason};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
 
 /// So many failed elections may share the step of the election that follows them.
-const FAILURES_TOLD_SINGLY: usize = 2;
+const FAILURES_TOLD_SINGLY: usize = 3;
 
 static FIRST_ELECTION: EpisodeKind = EpisodeKind::new("election", "elections");
 static ELECTION: EpisodeKind = EpisodeKind::new("re-election", "re-elections").expanding_group();
 static FAILED: EpisodeKind = EpisodeKind::new("failed election", "failed elections").folded_after(FAILURES_TOLD_SINGLY);
-static IN_MINORITY: EpisodeKind = EpisodeKind::new("election in a minority", "elections in a minority").folded_after(0);
+static IN_MINORITY: EpisodeKind =
+    EpisodeKind::new("election in a minority", "elections in a minority").folded_after(0).expanding_group();
 static SPLIT_VOTE: EpisodeKind =
     EpisodeKind::new("split vote", "split votes").folded_after(FAILURES_TOLD_SINGLY).headline().expanding_group();
 static STEP_DOWN: EpisodeKind = EpisodeKind::new("deposed leader", "deposed leaders").expanding_group();
@@ -34,6 +35,7 @@ pub(super) enum MissingVote {
 pub(super) struct Campaign {
     pub(super) server: NodeId,
     send: RecordId,
+    config: Option<Config>,
     pub(super) is_prevote: bool,
     /// Bit masks of the servers that may vote, that got the request, whose answer arrived, and whose vote was counted.
     pub(super) voters: u16,
@@ -46,6 +48,16 @@ pub(super) struct Campaign {
 }
 
 impl Campaign {
+    /// The servers whose vote is missing for one of these reasons.
+    pub(super) fn missing_voters(&self, is_reason: impl Fn(MissingVote) -> bool) -> u16 {
+        self.missing.iter().rev().fold(0, |mask, reason| mask << 1 | u16::from(reason.is_some_and(&is_reason)))
+    }
+
+    /// Whether too few votes remain for a majority.
+    pub(super) fn is_lost(&self) -> bool {
+        self.config.is_some_and(|config| !config.is_quorum(self.votes | !self.missing_voters(|_| true)))
+    }
+
     pub(super) fn vote_count(&self) -> u32 {
         (self.votes & self.voters).count_ones()
     }
@@ -63,6 +75,8 @@ pub(super) struct Election {
     pub(super) is_in_minority: bool,
     /// The number of failed elections just before it.
     failures_before: usize,
+    /// Whether the first candidate timed out on a working leader, after the network lost a heartbeat.
+    pub(super) follows_lost_heartbeat: bool,
     /// Whether it failed, and is told together with one that was won.
     pub(super) precedes_win: bool,
 }
@@ -74,7 +88,9 @@ impl Election {
     }
 
     pub(super) fn has_failed(&self) -> bool {
-        self.winner.is_none() && (self.is_in_minority || self.campaigns.iter().all(|campaign| campaign.end.is_some()))
+        self.winner.is_none()
+            && (self.is_in_minority
+                || self.campaigns.iter().all(|campaign| campaign.end.is_some() || campaign.is_lost()))
     }
 
     pub(super) fn is_split(&self) -> bool {
@@ -102,8 +118,10 @@ impl Observer<'_, '_> {
 
     pub(super) fn on_campaign(&mut self, term: Term, is_prevote: bool, is_transfer: bool) {
         let (server, input) = (self.record.node, self.state.input);
-        let voters = self.server(server).config.all_voters();
-        let fresh = Campaign { server, send: self.id, is_prevote, voters, votes: 1 << server, ..Campaign::default() };
+        let config = self.server(server).config;
+        let (config, voters) = (Some(config), config.all_voters());
+        let fresh =
+            Campaign { server, send: self.id, config, is_prevote, voters, votes: 1 << server, ..Campaign::default() };
         let is_in_minority = !self.state.reaches_majority(self.log, server);
         let episode = match self.campaign(server) {
             Some((episode, _, campaign)) if campaign.is_prevote && !is_prevote && !is_transfer => episode,
@@ -168,9 +186,17 @@ impl Observer<'_, '_> {
             let has_no_leader = |action| state.effects.get(action).is_some_and(|effect| !effect.leader_has_majority);
             action.filter(|&action| has_no_leader(action) || was_in_minority && state.leader().is_some())
         };
+        let is_working = |leader| self.log.faults().obstacle(leader, self.record.node).is_none();
+        let is_unprovoked = !is_transfer
+            && !was_in_minority
+            && !self.begins_episode(state.input)
+            && state.leader().is_some_and(is_working);
+        let follows_lost_heartbeat =
+            std::mem::take(&mut self.server(self.record.node).has_lost_heartbeat) && is_unprovoked;
         let episode = self.begin_at_input(&ELECTION);
         self.log.episode_mut(episode).joined_to = cause;
-        let election = Election { term, is_in_minority, failures_before, ..Election::default() };
+        let election =
+            Election { term, is_in_minority, failures_before, follows_lost_heartbeat, ..Election::default() };
         self.state.elections.insert(episode, election);
         if !is_in_minority {
             self.state.last_election = Some(episode);
@@ -219,7 +245,10 @@ impl Observer<'_, '_> {
             return;
         };
         let missing = &mut campaign.missing[usize::from(voter)];
-        let Some(Note::Voted(vote)) = note else { return *missing = missing.or(loss) };
+        let Some(Note::Voted(vote)) = note else {
+            *missing = missing.or(loss.filter(|_| campaign.heard & 1 << voter == 0));
+            return self.classify(episode);
+        };
         *missing = match vote.reason {
             VoteReason::Granted => None,
             VoteReason::StaleTerm { .. } => Some(MissingVote::StaleTerm),
@@ -241,7 +270,7 @@ impl Observer<'_, '_> {
             campaign.missing[usize::from(voter)] = loss;
         }
         if loss.is_some() || !counts && campaign.send != send {
-            return;
+            return self.classify(episode);
         }
         campaign.answered |= 1 << voter;
         if counts {
@@ -296,8 +325,9 @@ impl Observer<'_, '_> {
         (won.kind, won.round) = (kind, Some(Hue::Amber));
         self.take_effects(episode);
         self.log.decide(episode, self.id);
+        self.state.servers.iter_mut().for_each(|server| server.missed_from &= !(1 << node));
         let server = self.server(node);
-        (server.election, server.is_behind) = (Some(episode), false);
+        (server.election, server.missed_from) = (Some(episode), 0);
         (self.state.last_win, self.state.last_election) = (Some(episode), Some(episode));
     }
 

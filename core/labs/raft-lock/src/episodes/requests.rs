@@ -11,6 +11,7 @@ use std::collections::VecDeque;
 
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests").folded_after(4);
 static DEADLOCK: EpisodeKind = EpisodeKind::new("deadlock", "deadlocks").folded_after(1).headline();
+static ABORT: EpisodeKind = EpisodeKind::new("lock conflict", "lock conflicts").folded_after(1).headline();
 static EXPIRY: EpisodeKind = EpisodeKind::new("expired lease", "expired leases").folded_after(2).headline();
 static SESSION_END: EpisodeKind = EpisodeKind::new("ended session", "ended sessions").folded_after(2);
 static WAIT_TIMEOUT: EpisodeKind = EpisodeKind::new("wait timeout", "wait timeouts").folded_after(2).headline();
@@ -24,6 +25,8 @@ pub(super) enum Topic {
     NextCommand,
     /// The rest of a request that was stuck in an earlier step.
     Retry,
+    /// A command that takes effect again, which only a broken protocol allows.
+    Duplicate,
     Expiry,
     /// The end of a session after a restart, or after an expiry that an earlier step tells.
     SessionEnd,
@@ -119,7 +122,7 @@ impl Observer<'_, '_> {
 
     fn begin_operation(&mut self, topic: Topic, client: NodeId) -> EpisodeId {
         let episode = self.begin_at_input(match topic {
-            Topic::Request | Topic::NextCommand | Topic::Retry => &REQUEST,
+            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate => &REQUEST,
             Topic::Expiry => &EXPIRY,
             Topic::SessionEnd => &SESSION_END,
             Topic::WaitTimeout => &WAIT_TIMEOUT,
@@ -208,10 +211,10 @@ impl Observer<'_, '_> {
             return Some(earlier);
         }
         let ask = operation.ask.clone();
-        let episode = self.begin_operation(Topic::Retry, client);
+        let topic = if operation.commit.is_some() { Topic::Duplicate } else { Topic::Retry };
+        let episode = self.begin_operation(topic, client);
         self.operation(episode).ask = ask;
-        self.log.episode_mut(episode).joined_to =
-            self.log.current_action().filter(|&action| Some(action) > self.state.last_win);
+        self.log.episode_mut(episode).joined_to = self.log.current_action().filter(|&action| action + 1 == episode);
         self.client(client).commands[position].1 = episode;
         Some(episode)
     }
@@ -459,9 +462,16 @@ impl Observer<'_, '_> {
         self.log.episode_mut(episode).is_trivial = false;
         if !applied.cycles.is_empty() {
             self.log.episode_mut(episode).kind = &DEADLOCK;
+        } else if matches!(*applied.entry.command, Command::Acquire { .. })
+            && applied.effects.iter().any(|effect| effect.kind == LockEffectKind::Aborted)
+        {
+            self.log.episode_mut(episode).kind = &ABORT;
         }
         self.operation(episode).commit = Some(self.id);
         if let Command::Acquire { call, resource, .. } | Command::Release { call, resource } = &*applied.entry.command {
+            let operation = self.operation(episode);
+            // The loss of one copy delays nothing if another arrives.
+            operation.delay.take_if(|delay| matches!(delay, Delay::Lost(_)) && !operation.has_timed_out);
             self.operation(episode).blockers = self.state.locks.blockers(call.client, resource).unwrap_or_default();
             self.client(call.client).awaited = Some(episode);
             if self.operation(episode).has_lost_replication && self.follows_retransmission() {

@@ -5,7 +5,7 @@ mod elections;
 mod requests;
 
 use super::{Cx, RaftNarrator, note_at};
-use crate::locks::{LockTable, Mode};
+use crate::locks::{LockTable, Mode, Resource, deadlock};
 use crate::log::config::servers_in;
 use crate::{AppliedEntry, Message, Note, Request, setup};
 use lightcone_base::format::capitalised;
@@ -136,18 +136,27 @@ impl<'b> Writer<'_, 'b> {
         if table.resources.is_empty() {
             return vec!["no lock is held".into()];
         }
-        if table.resources.len() > LISTED_MAX {
+        let owners =
+            |lock: &Resource| lock.holders.iter().map(|holder| (holder.client, holder.mode)).collect::<Vec<_>>();
+        let mut locks: Vec<_> = table.resources.iter().collect();
+        locks.sort_by_key(|(_, lock)| lock.holders.first().map(|holder| holder.client));
+        let groups: Vec<_> = locks
+            .chunk_by(|(_, a), (_, b)| a.queue.is_empty() && b.queue.is_empty() && owners(a) == owners(b))
+            .collect();
+        if groups.len() > LISTED_MAX + 1 {
             let waiters = table.resources.values().map(|lock| lock.queue.len()).sum();
             let held = count_in_words(table.resources.len(), "", "locks are held");
-            return vec![held, count_in_words(waiters, "client waits", "clients wait")];
+            let waits = (waiters > 0).then(|| count_in_words(waiters, "client waits", "clients wait"));
+            return [held].into_iter().chain(waits).collect();
         }
         let mut clauses = Vec::new();
-        for (name, lock) in &table.resources {
+        for group in groups {
+            let (lock, names): (_, Vec<&str>) = (group[0].1, group.iter().map(|(name, _)| &***name).collect());
             let holders: Vec<NodeId> = lock.holders.iter().map(|holder| holder.client).collect();
             let waiters: Vec<NodeId> = lock.queue.iter().map(|waiter| waiter.client).collect();
             let is_shared = lock.holders.iter().all(|holder| holder.mode == Mode::Shared);
             let verb = agree(holders.len(), if is_shared { "holds shared" } else { "holds" }, "share");
-            clauses.push(format!("{} {verb} lock {}", self.names(&holders), short_name(name)));
+            clauses.push(format!("{} {verb} {}", self.names(&holders), lock_names(&names)));
             if !waiters.is_empty() {
                 clauses.push(format!("{} {} for it", self.names(&waiters), agree(waiters.len(), "waits", "wait")));
             }
@@ -165,6 +174,10 @@ impl<'b> Writer<'_, 'b> {
         clauses.extend(deposed.map(|other| format!("{} also believes it leads", self.name(other))));
         if state.operations.values().next().is_some() {
             clauses.extend(self.describe_table(&state.locks.table));
+        }
+        let graph = deadlock::wait_for_graph(&state.locks.table, false);
+        if graph.keys().next().and_then(|first| deadlock::find_cycle(&graph, *first)).is_some() {
+            clauses.push("a deadlock remains".into());
         }
         let mut unanswered = Vec::new();
         for (node, client) in (0..).zip(&state.clients) {

@@ -30,9 +30,23 @@ fn effect_of_loss(message: &Message) -> &'static str {
 
 impl Writer<'_, '_> {
     pub(super) fn describe_catch_up(&self, episode: EpisodeId) -> Option<Wording> {
-        let CatchUp { server, leader, new, dropped, snapshot, .. } = *self.state.catch_ups.get(episode)?;
-        let (server, leader) = (self.name(server), self.name(leader));
+        let CatchUp { servers, overwritten, leader, new, dropped, snapshot, .. } =
+            *self.state.catch_ups.get(episode)?;
+        let (server, leader) = (self.server_names(servers), self.name(leader));
         let text = match (dropped, snapshot, new) {
+            (1.., ..) if !servers.is_power_of_two() => {
+                let others = servers & !overwritten;
+                let rest = if others == 0 {
+                    String::new()
+                } else {
+                    format!(", and sends {} missing ones", self.server_names(others))
+                };
+                format!("{leader} overwrites entries on {}{rest}.", self.server_names(overwritten))
+            }
+            (_, Some(_), _) if !servers.is_power_of_two() => {
+                format!("{leader} sends {server} a snapshot or missing entries.")
+            }
+            _ if !servers.is_power_of_two() => format!("{leader} sends {server} entries that they lack."),
             (1.., _, 0) => format!("An append from {leader} makes {server} delete {}.", entries(dropped)),
             (1.., ..) => format!("{leader} overwrites {} in {server}'s log.", entries(dropped)),
             (_, Some(index), 0) => format!("{leader} sends {server} a snapshot up to entry {index}."),
@@ -54,7 +68,7 @@ impl Writer<'_, '_> {
         let (mut servers, mut dropped) = (0u16, 0);
         for &episode in episodes {
             let catch_up = self.state.catch_ups.get(episode)?;
-            servers |= 1 << catch_up.server;
+            servers |= if catch_up.dropped > 0 { catch_up.overwritten } else { catch_up.servers };
             dropped += catch_up.dropped;
         }
         let (names, count) = (self.server_names(servers), servers.count_ones() as usize);
@@ -84,6 +98,7 @@ impl Writer<'_, '_> {
         let name = self.name(self.at(self.log.episode(episode).first).node);
         let members = self.describe_committed_members(request);
         let (heading, task) = match self.request(episode) {
+            Some(Request::Metrics) => return Some(Wording::new("Metrics", format!("{name} reports its metrics."))),
             Some(Request::Transfer(to)) => ("Transfer", format!("hand over to {}", self.name(to))),
             Some(Request::Members(edit)) => (
                 "Members",

@@ -2,6 +2,8 @@
 
 use super::{Writer, agree};
 use crate::episodes::elections::{Campaign, Election, MissingVote, StepDown};
+use crate::episodes::note_at;
+use crate::{Note, Term};
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{EpisodeId, Wording, count_in_words, join_with_and};
 use lightcone_trace::RecordKind;
@@ -17,6 +19,15 @@ fn votes(campaign: &Campaign) -> String {
 impl Writer<'_, '_> {
     pub(super) fn describe_election(&self, episode: EpisodeId) -> Option<Wording> {
         let election = self.state.elections.get(episode)?;
+        let mut wording = self.describe_result(episode, election)?;
+        if election.follows_lost_heartbeat {
+            let name = self.name(election.campaigns[0].server);
+            wording.text.insert_str(0, &format!("{name} times out after a lost heartbeat. "));
+        }
+        Some(wording)
+    }
+
+    fn describe_result(&self, episode: EpisodeId, election: &Election) -> Option<Wording> {
         let term = election.term;
         if let Some(winner) = election.campaigns.iter().find(|campaign| Some(campaign.server) == election.winner) {
             return Some(Wording::new("Election", self.describe_win(episode, election, winner)));
@@ -34,21 +45,30 @@ impl Writer<'_, '_> {
         }
         if election.is_split() {
             let names = join_with_and(election.candidates().map(|campaign| self.name(campaign.server)));
-            let counts = join_with_and(election.candidates().map(|campaign| campaign.vote_count().to_string()));
+            let counts: Vec<String> = election.candidates().map(|campaign| campaign.vote_count().to_string()).collect();
+            let is_tie = counts.iter().all(|count| *count == counts[0]);
+            let counts =
+                if is_tie { format!("each gets {}", counts[0]) } else { format!("they get {}", join_with_and(counts)) };
             let voters = election.campaigns[0].voters.count_ones();
             let has_loss = election.candidates().any(|campaign| campaign.missing.contains(&Some(MissingVote::Lost)));
-            let loss = if has_loss { ", and messages are lost" } else { "" };
-            let text = format!("{names} split the vote in term {term}: they get {counts} of {voters} votes{loss}.");
+            let loss = if has_loss { ", and not every message arrives" } else { "" };
+            let text = format!("{names} split the vote in term {term}: {counts} of {voters} votes{loss}.");
             return Some(Wording::new("Split vote", text));
         }
         let best = election.campaigns.iter().max_by_key(|campaign| (!campaign.is_prevote, campaign.vote_count()))?;
-        let (name, reason) = (self.name(best.server), self.failure_reason(best));
+        let (name, reason) = (self.name(best.server), self.failure_reason(best, term));
         let text = if best.is_prevote {
-            format!("{name} times out, but fails its PreVote, because {reason}.")
+            format!("{name}'s PreVote fails, because {reason}.")
         } else {
             format!("{name} cannot win term {term}, because {reason}.")
         };
-        Some(Wording::new(if election.precedes_win { "" } else { "No winner" }, text))
+        let previous = self.log.episode(episode).joined_to.and_then(|cause| self.state.elections.get(cause));
+        let heading = match previous {
+            _ if election.precedes_win => "",
+            Some(Election { winner: Some(_), .. }) => self.minor_heading(episode, "No winner"),
+            _ => "No winner",
+        };
+        Some(Wording::new(heading, text))
     }
 
     fn describe_win(&self, episode: EpisodeId, election: &Election, winner: &Campaign) -> String {
@@ -68,20 +88,24 @@ impl Writer<'_, '_> {
         }
     }
 
-    fn failure_reason(&self, campaign: &Campaign) -> String {
-        let voters_with = |reason| {
-            campaign.missing.iter().rev().fold(0u16, |mask, known| mask << 1 | u16::from(*known == Some(reason)))
-        };
+    fn failure_reason(&self, campaign: &Campaign, term: Term) -> String {
+        let voters_with = |reason| campaign.missing_voters(|known| known == reason);
         if voters_with(MissingVote::StaleTerm) & campaign.answered != 0 {
             return "its term is out of date".into();
         }
-        let is_blocked = 2 * campaign.missing.iter().flatten().count() as u32 >= campaign.voters.count_ones();
         let weight = |reason: &MissingVote| {
             (*reason != MissingVote::Unreachable, voters_with(*reason).count_ones(), *reason as u8)
         };
-        let Some(reason) = campaign.missing.into_iter().flatten().max_by_key(weight).filter(|_| is_blocked) else {
-            return match campaign.end.map(|end| self.at(end).kind) {
-                Some(RecordKind::Crash) => "it crashes first".into(),
+        let Some(reason) = campaign.missing.into_iter().flatten().max_by_key(weight).filter(|_| campaign.is_lost())
+        else {
+            return match campaign.end.map(|end| (self.at(end).kind, note_at(self.cx, end))) {
+                Some((_, Some(Note::Stands(status)))) if status.term > term => {
+                    format!("term {} has begun", status.term)
+                }
+                Some((_, Some(Note::Stands(status)))) if status.leader.is_some() => {
+                    "it hears from a leader first".into()
+                }
+                Some((RecordKind::Crash, _)) => "it crashes first".into(),
                 _ => format!("it gets only {} in time", votes(campaign)),
             };
         };

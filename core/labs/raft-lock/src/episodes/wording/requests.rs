@@ -8,7 +8,7 @@ use crate::{AppliedEntry, ClientReply, ClientRequest, Command, Message, Request,
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
 use lightcone_protocol::episodes::{EpisodeId, Wording, count_in_words, join_with_and};
-use lightcone_trace::{NodeId, RecordId};
+use lightcone_trace::{DropReason, NodeId, RecordId, drop_reason};
 
 fn effects_of(applied: &AppliedEntry, kind: LockEffectKind) -> impl Iterator<Item = &LockEffect> {
     applied.effects.iter().filter(move |effect| effect.kind == kind)
@@ -38,7 +38,9 @@ impl Writer<'_, '_> {
         let operation = self.state.operations.get(episode)?;
         let (name, applied) = (self.name(operation.client), self.applied(operation.commit));
         let (heading, mut text) = match operation.topic {
-            Topic::Request | Topic::NextCommand | Topic::Retry => self.describe_command(episode, operation)?,
+            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate => {
+                self.describe_command(episode, operation)?
+            }
             Topic::Expiry => ("Lease expires", self.describe_session_end(operation)),
             Topic::SessionEnd => (self.minor_heading(episode, "Session ends"), self.describe_session_end(operation)),
             Topic::WaitTimeout => {
@@ -102,14 +104,19 @@ impl Writer<'_, '_> {
             None => String::new(),
             Some(Delay::EarlierRequest) => " It must finish an earlier request first.".into(),
             Some(Delay::Lost(loss)) => {
-                let reason = self.loss_reason(loss);
+                let (reason, route) = (self.loss_reason(loss), self.cx.history.trace.message(self.at(loss).message));
+                let retry = if operation.commit.is_some() { ", so it retries" } else { "" };
                 match operation.losses as usize {
                     count @ 2.. => {
                         format!(" {}, the first {reason}.", capitalised(&count_in_words(count, "", "tries are lost")))
                     }
-                    _ if self.answer(Some(loss)).is_some() => format!(" A redirect is lost {reason}."),
-                    _ if operation.commit.is_some() => format!(" One try is lost {reason}."),
-                    _ => format!(" The request is lost {reason}."),
+                    _ if self.answer(Some(loss)).is_some() => {
+                        format!(" A redirect from {} is lost {reason}{retry}.", self.name(route.from))
+                    }
+                    _ if drop_reason(self.at(loss)) == DropReason::Crashed => {
+                        format!(" Its message is lost {reason}{retry}.")
+                    }
+                    _ => format!(" Its message to {} is lost {reason}{retry}.", self.name(route.to)),
                 }
             }
             Some(Delay::Unavailable(server, state)) => format!(" It tries {}, which is {state}.", self.name(server)),
@@ -145,6 +152,7 @@ impl Writer<'_, '_> {
         let (name, delay) = (self.name(operation.client), self.describe_delay(operation));
         let (heading, task) = self.describe_task(episode, operation)?;
         let asks = match operation.topic {
+            Topic::Duplicate => format!("{name}'s request {task} takes effect again"),
             Topic::Retry => format!("{name}'s request {task} gets through"),
             _ => format!("{name} asks {task}"),
         };
@@ -174,7 +182,7 @@ impl Writer<'_, '_> {
         if !aborted_clients(applied).is_empty() {
             return Some(self.describe_abort(operation, applied, &asks, &delay));
         }
-        let is_plain = delay.is_empty() && operation.topic != Topic::Retry;
+        let is_plain = delay.is_empty() && operation.topic != Topic::Retry && operation.topic != Topic::Duplicate;
         let text = match applied.reply.map(|reply| reply.outcome) {
             Some(Outcome::Granted(_)) if applied.effects.is_empty() => {
                 format!("{asks}.{delay} It already holds it, so {leader} grants it again.")
@@ -182,7 +190,8 @@ impl Writer<'_, '_> {
             Some(Outcome::Granted(_)) if is_plain && operation.topic == Topic::NextCommand => {
                 format!("{asks}, and gets it.")
             }
-            Some(Outcome::Granted(_)) => format!("{asks}.{delay} {leader} commits the request and grants it."),
+            Some(Outcome::Granted(_)) if !is_plain => format!("{asks}.{delay} {leader} grants the lock."),
+            Some(Outcome::Granted(_)) => format!("{asks}. {leader} commits the request and grants it."),
             Some(Outcome::Queued) if is_plain => {
                 return Some(("Wait", format!("{asks}, and {}.", self.describe_wait(operation))));
             }
@@ -289,8 +298,10 @@ impl Writer<'_, '_> {
             ["request still open", "requests still open"],
         ];
         let (mut totals, mut clients, mut unsent) = ([0; NOUNS.len()], Vec::new(), 0);
-        let is_request =
-            matches!(self.state.operations.get(episodes[0])?.topic, Topic::Request | Topic::NextCommand | Topic::Retry);
+        let is_request = matches!(
+            self.state.operations.get(episodes[0])?.topic,
+            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate
+        );
         for &episode in episodes {
             let operation = self.state.operations.get(episode)?;
             let applied = self.applied(operation.commit);
@@ -305,15 +316,16 @@ impl Writer<'_, '_> {
                 usize::from(operation.ask.is_some() && operation.commit.is_none()),
             ];
             totals.iter_mut().zip(counts).for_each(|(total, count)| *total += count);
-            unsent += usize::from(is_request && operation.ask.is_none());
-            if let Err(position) = clients.binary_search(&operation.client) {
+            if is_request && operation.ask.is_none() {
+                unsent += 1;
+            } else if let Err(position) = clients.binary_search(&operation.client) {
                 clients.insert(position, operation.client);
             }
         }
         let (kind, names) = (self.log.episode(episodes[0]).kind, self.names(&clients));
         if unsent == episodes.len() {
             let count = capitalised(&count_in_words(unsent, "", "requests"));
-            return Some(Wording::new(&count, format!("{count} of {names} wait to be sent.")));
+            return Some(Wording::new(&count, format!("{count} wait to be sent.")));
         }
         // A request that had to wait is counted where it is sent.
         let count = episodes.len() - unsent;
