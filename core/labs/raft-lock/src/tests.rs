@@ -3,6 +3,7 @@
 mod golden;
 mod known_answers;
 mod leases;
+mod lock_tracks;
 mod membership;
 mod message_counts;
 mod policies;
