@@ -88,7 +88,8 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             return "Nothing is held back.".into();
         };
         let (process, item) = (&self.names[node], in_sentence(latest.item.name(self.names)));
-        format!("Nothing is held back now. {process} held back {item} for {}.", format_ms(latest.waited_us))
+        let (duration, end) = (format_ms(latest.waited_us), format_ms(latest.at_us));
+        format!("Nothing is held back now. {process} held back {item} for {duration}, until {end}.")
     }
 
     fn shown(&self, node: usize) -> &[Delivery<'a, T>] {
