@@ -9,6 +9,7 @@ pub mod client;
 mod compat;
 pub mod deliveries;
 pub mod delivery_log;
+pub mod episodes;
 pub mod exclusion;
 pub mod former_names;
 pub mod held_back;

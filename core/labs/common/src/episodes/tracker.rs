@@ -1,0 +1,428 @@
+//! Follows items through losses, hold-backs and releases, and sorts their records into episodes.
+
+use super::{
+    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, LOCAL_EVENT, MESSAGE, MULTICAST, NodeSet, Route, TrackedItem,
+};
+use crate::held_back::ItemId;
+use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap};
+use lightcone_trace::frame::Status;
+use lightcone_trace::{
+    DropReason, MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction, Trace, drop_reason,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+#[derive(Clone, Copy, Debug, Default)]
+struct MessageState {
+    item: Option<ItemIndex>,
+    is_control: bool,
+    is_lost: bool,
+    is_resent: bool,
+    is_out_of_order: bool,
+    is_received: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct ProcessState {
+    pub(super) held: BTreeSet<ItemIndex>,
+    pub(super) deliveries: Vec<(ItemIndex, RecordId)>,
+    /// The number of items that are meant for it and have not arrived.
+    lacking: usize,
+    /// A pause that has not ended lasts until `u64::MAX`.
+    pauses_us: Vec<RangeInclusive<u64>>,
+    /// Its latest restart or resumption, with the time.
+    recovery: Option<(EpisodeId, u64)>,
+    /// The sender and the time of the latest message that came late.
+    late_arrival: Option<(NodeId, u64)>,
+    /// The latest catch-up in which it has delivered something.
+    catch_up: EpisodeId,
+}
+
+/// The items of a run, and the facts of its episodes.
+#[derive(Clone, Debug, Default)]
+pub struct ItemTracker {
+    pub(super) group: NodeSet,
+    pub(super) processes: Vec<ProcessState>,
+    /// The processes that lack an item at the time of a repair.
+    pub(super) lagging: BTreeMap<EpisodeId, NodeSet>,
+    items: Vec<TrackedItem>,
+    indices: BTreeMap<ItemId, ItemIndex>,
+    messages: Vec<MessageState>,
+    /// Each fact links to the previous one of its episode, which saves an allocation for each episode.
+    facts: Vec<(Fact, Option<u32>)>,
+    last_facts: EpisodeMap<u32>,
+    /// The latest input that has released an item which a loss had stopped.
+    releasing_input: Option<RecordId>,
+    latest_fault: Option<EpisodeId>,
+}
+
+impl ItemTracker {
+    /// The first `group_size` of the processes receive items.
+    pub fn new(processes: usize, group_size: usize) -> ItemTracker {
+        let group = (0..group_size as NodeId).collect();
+        ItemTracker { group, processes: vec![ProcessState::default(); processes], ..ItemTracker::default() }
+    }
+
+    pub fn group(&self) -> NodeSet {
+        self.group
+    }
+
+    pub fn items(&self) -> &[TrackedItem] {
+        &self.items
+    }
+
+    pub fn item(&self, item: ItemIndex) -> &TrackedItem {
+        &self.items[item as usize]
+    }
+
+    pub fn find(&self, id: ItemId) -> Option<ItemIndex> {
+        self.indices.get(&id).copied()
+    }
+
+    /// The item that a message carries or is about.
+    pub fn item_of(&self, message: MessageId) -> Option<ItemIndex> {
+        self.messages.get(message as usize)?.item
+    }
+
+    pub fn is_lost(&self, message: MessageId) -> bool {
+        self.messages.get(message as usize).is_some_and(|state| state.is_lost && !state.is_received)
+    }
+
+    pub fn held(&self, node: NodeId) -> &BTreeSet<ItemIndex> {
+        &self.processes[usize::from(node)].held
+    }
+
+    pub fn deliveries(&self, node: NodeId) -> &[(ItemIndex, RecordId)] {
+        &self.processes[usize::from(node)].deliveries
+    }
+
+    pub(super) fn facts_backwards(&self, episode: EpisodeId) -> impl Iterator<Item = Fact> {
+        let at = |index: Option<u32>| Some(self.facts[index? as usize]);
+        std::iter::successors(at(self.last_facts.get(episode).copied()), move |(_, previous)| at(*previous))
+            .map(|(fact, _)| fact)
+    }
+
+    pub fn facts(&self, episode: EpisodeId) -> Vec<Fact> {
+        let mut facts: Vec<Fact> = self.facts_backwards(episode).collect();
+        facts.reverse();
+        facts
+    }
+
+    /// Whether a message's receiver is paused when it is due.
+    pub fn meets_pause(&self, trace: &Trace, message: MessageId) -> bool {
+        let message = trace.message(message);
+        let pauses = &self.processes[usize::from(message.to)].pauses_us;
+        let next = pauses.partition_point(|pause| *pause.end() < message.due_us);
+        pauses.get(next).is_some_and(|pause| pause.contains(&message.due_us))
+    }
+
+    /// The restart or resumption of a record's process, if it is at the same instant.
+    pub fn recovery_at(&self, record: &Record) -> Option<EpisodeId> {
+        let (action, at_us) = self.processes.get(usize::from(record.node))?.recovery?;
+        (at_us == record.at_us).then_some(action)
+    }
+
+    fn add_fact(&mut self, episode: EpisodeId, fact: Fact) {
+        self.facts.push((fact, self.last_facts.get(episode).copied()));
+        self.last_facts.insert(episode, self.facts.len() as u32 - 1);
+    }
+
+    /// Begins a request's episode. The first thing that a resumed process does is told with the resumption.
+    pub fn begin_request(
+        &self,
+        kind: &'static EpisodeKind,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> EpisodeId {
+        let episode = log.begin(kind, id);
+        log.episode_mut(episode).joined_to = self.recovery_at(record).filter(|action| action + 1 == episode);
+        episode
+    }
+
+    /// Begins an episode that ends a wait. It is told with the current action, unless that is a new fault.
+    pub fn begin_sequel(&self, kind: &'static EpisodeKind, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
+        let episode = log.begin(kind, id);
+        log.episode_mut(episode).joined_to = log.current_action().filter(|action| Some(*action) != self.latest_fault);
+        episode
+    }
+
+    /// The kind of a request in a group of peers.
+    pub fn kind_of(request: Option<&RequestAction>) -> &'static EpisodeKind {
+        match request.map(|request| request.operation.name) {
+            Some("multicast") => &MULTICAST,
+            Some("send") => &MESSAGE,
+            _ => &LOCAL_EVENT,
+        }
+    }
+
+    /// Follows faults, and the messages of known items. Call it for each record, before the other methods.
+    pub fn observe(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        if matches!(record.kind, RecordKind::Crash | RecordKind::Pause | RecordKind::Partition) {
+            self.latest_fault = log.owner(id);
+        }
+        match record.kind {
+            RecordKind::Receive => self.observe_receive(trace, id, record, log),
+            RecordKind::Drop => self.observe_loss(trace, id, record, log),
+            RecordKind::Link if record.cause != NONE => self.observe_frame(trace, id, record),
+            RecordKind::Local => log.feature(id),
+            RecordKind::Pause => self.processes[usize::from(record.node)].pauses_us.push(record.at_us..=u64::MAX),
+            RecordKind::Crash | RecordKind::Restart | RecordKind::Resume | RecordKind::Heal => {
+                let Some(action) = log.owner(id) else { return };
+                let lagging = self.group.iter().filter(|&node| self.processes[usize::from(node)].lacking > 0);
+                self.lagging.insert(action, lagging.collect());
+                let Some(process) = self.processes.get_mut(usize::from(record.node)) else { return };
+                if let Some(pause) = process.pauses_us.last_mut() {
+                    *pause = *pause.start()..=record.at_us.min(*pause.end());
+                }
+                process.recovery = (record.kind != RecordKind::Crash).then_some((action, record.at_us));
+            }
+            _ => {}
+        }
+    }
+
+    /// A `link` record whose cause is a send is a retransmission, or else a frame that is not next on its link.
+    fn observe_frame(&mut self, trace: &Trace, id: RecordId, record: &Record) {
+        let send = trace.record(record.cause);
+        if send.kind != RecordKind::Send {
+            return;
+        }
+        for message in sent_messages(send) {
+            let Some(state) = self.messages.get_mut(message as usize) else { return };
+            if record.node == send.node {
+                state.is_resent |= state.is_lost;
+            } else if record.node == trace.message(message).to && !state.is_received {
+                state.is_out_of_order = true;
+                if let Some(item) = state.item.filter(|_| !state.is_control) {
+                    self.add_fact(
+                        self.item(item).episode,
+                        Fact { kind: FactKind::OutOfOrder, item, node: record.node, record: id },
+                    );
+                }
+            }
+        }
+    }
+
+    fn observe_loss(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let Some(state) = self.messages.get_mut(record.message as usize) else { return };
+        let Some(item) = state.item.filter(|_| !state.is_lost && !state.is_received) else { return };
+        state.is_lost = true;
+        let message = trace.message(record.message);
+        let kind = if state.is_control { FactKind::ControlLost } else { FactKind::Lost };
+        let fact = Fact { kind, item, node: message.to, record: id };
+        self.items[item as usize].has_loss = true;
+        let fault = log.current_action().filter(|&action| {
+            let first = log.episode(action).first;
+            let fault = trace.record(first);
+            match drop_reason(record) {
+                DropReason::Act => true,
+                DropReason::Loss => false,
+                DropReason::Partition => first > message.send && fault.kind == RecordKind::Partition,
+                DropReason::Crashed => {
+                    first > message.send && (fault.kind, fault.node) == (RecordKind::Crash, message.to)
+                }
+            }
+        });
+        if let Some(fault) = fault {
+            self.add_fact(fault, fact);
+        }
+        if fault.is_some() && drop_reason(record) == DropReason::Crashed && self.meets_pause(trace, record.message) {
+            // The message's own step has ended with its wait.
+            log.assign(id, fault);
+        } else if let Some(episode) = log.owner(message.send) {
+            self.add_fact(episode, fact);
+        }
+        log.feature(id);
+    }
+
+    fn observe_receive(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let Some(item) = self.item_of(record.message) else { return };
+        let state = self.messages[record.message as usize];
+        self.messages[record.message as usize].is_received = true;
+        let arrival = Some((trace.message(record.message).from, record.at_us));
+        let is_recovering = self.recovery_at(record).is_some();
+        let late_arrival = &mut self.processes[usize::from(record.node)].late_arrival;
+        let route = if state.is_resent {
+            Route::Resent
+        } else if is_recovering || state.is_out_of_order && *late_arrival == arrival {
+            Route::Waited
+        } else {
+            Route::Direct
+        };
+        if route != Route::Direct {
+            *late_arrival = arrival;
+        }
+        if !state.is_control {
+            return self.receive(item, route, id, record, log);
+        }
+        let episode = self.advance(item, route != Route::Direct, id, log);
+        if route != Route::Direct {
+            self.add_fact(
+                episode,
+                Fact { kind: FactKind::ControlReceived(route), item, node: record.node, record: id },
+            );
+        }
+        if route == Route::Resent {
+            log.feature(id);
+        }
+    }
+
+    /// Moves a record into the episode that tells an item's progress now, and returns that.
+    fn advance(&mut self, item: ItemIndex, is_late: bool, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
+        let is_catch_up = |episode: &EpisodeId| std::ptr::eq(log.episode(*episode).kind, &CATCH_UP);
+        let mut episode = self.item(item).latest_episode;
+        let last = log.episodes().len() as EpisodeId - 1;
+        if let Some(catch_up) = log.owner(id).filter(is_catch_up) {
+            episode = catch_up.max(episode);
+        }
+        if is_late && episode != last {
+            episode = if is_catch_up(&last) { last } else { self.begin_sequel(&CATCH_UP, id, log) };
+        }
+        self.items[item as usize].latest_episode = episode;
+        log.assign(id, Some(episode));
+        episode
+    }
+
+    /// Adds an item to the episode of the record that creates it. With an `item_id`, it can be [found](Self::find).
+    pub fn create(
+        &mut self,
+        item_id: Option<ItemId>,
+        recipients: NodeSet,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> ItemIndex {
+        let item = self.items.len() as ItemIndex;
+        let episode = log.owner(id).unwrap_or_else(|| self.begin_sequel(&CATCH_UP, id, log));
+        self.items.push(TrackedItem {
+            record: id,
+            recipients,
+            received: NodeSet::default(),
+            delivered: NodeSet::default(),
+            send: None,
+            episode,
+            latest_episode: episode,
+            has_loss: false,
+            unreachable: NodeSet::default(),
+        });
+        self.indices.extend(item_id.map(|item_id| (item_id, item)));
+        recipients.iter().for_each(|node| self.processes[usize::from(node)].lacking += 1);
+        self.add_fact(episode, Fact { kind: FactKind::Created, item, node: record.node, record: id });
+        if record.kind == RecordKind::Send {
+            self.send(item, id, record, log);
+        }
+        item
+    }
+
+    /// Adds an item for the whole group, which its origin has from the start.
+    pub fn create_for_group(
+        &mut self,
+        item_id: ItemId,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> ItemIndex {
+        let item = self.create(Some(item_id), self.group, id, record, log);
+        self.mark_received(item, record.node);
+        item
+    }
+
+    /// The receivers of a `send` record.
+    pub fn receivers(trace: &Trace, send: &Record) -> NodeSet {
+        sent_messages(send).map(|message| trace.message(message).to).collect()
+    }
+
+    /// Notes that a record's messages carry an item.
+    pub fn send(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let (tracked, faults) = (&mut self.items[item as usize], log.faults());
+        let is_unreachable =
+            |&node: &NodeId| faults.status(node) == Status::Crashed || !faults.is_connected(record.node, node);
+        tracked.unreachable = tracked.recipients.iter().filter(is_unreachable).collect();
+        tracked.send = Some(id);
+        self.add_messages(record, MessageState { item: Some(item), ..MessageState::default() });
+        log.assign(id, Some(self.item(item).episode));
+        log.feature(id);
+    }
+
+    /// Notes that a record's messages are about an item.
+    pub fn send_control(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        self.add_messages(record, MessageState { item: Some(item), is_control: true, ..MessageState::default() });
+        self.advance(item, self.is_overdue(item, record), id, log);
+    }
+
+    /// Whether a record does what a crash or a pause has put off.
+    fn is_overdue(&self, item: ItemIndex, record: &Record) -> bool {
+        self.recovery_at(record).is_some_and(|action| action > self.item(item).latest_episode)
+    }
+
+    fn add_messages(&mut self, send: &Record, state: MessageState) {
+        self.messages.resize(send.message as usize, MessageState::default());
+        self.messages.extend(sent_messages(send).map(|_| state));
+    }
+
+    fn mark_received(&mut self, item: ItemIndex, node: NodeId) -> bool {
+        let is_new = self.items[item as usize].received.insert(node);
+        self.processes[usize::from(node)].lacking -= usize::from(is_new);
+        is_new
+    }
+
+    /// Notes an item's arrival. [`Self::observe`] does this for the item's own messages.
+    pub fn receive(&mut self, item: ItemIndex, route: Route, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let episode = self.advance(item, route != Route::Direct, id, log);
+        let kind = if self.mark_received(item, record.node) { FactKind::Received(route) } else { FactKind::Duplicate };
+        self.add_fact(episode, Fact { kind, item, node: record.node, record: id });
+        log.feature(id);
+    }
+
+    /// Notes what an item waits for, if the process has it and has not delivered it.
+    pub fn hold(&mut self, item: ItemIndex, blocker: Blocker, id: RecordId, node: NodeId) {
+        let TrackedItem { received, delivered, latest_episode, .. } = *self.item(item);
+        if received.without(delivered).contains(node) {
+            self.processes[usize::from(node)].held.insert(item);
+            self.add_fact(latest_episode, Fact { kind: FactKind::Held(blocker), item, node, record: id });
+        }
+    }
+
+    /// Forgets what a process holds back, since it has lost its memory. Returns those items.
+    pub fn discard_held(&mut self, node: NodeId) -> BTreeSet<ItemIndex> {
+        let process = &mut self.processes[usize::from(node)];
+        process.lacking += process.held.len();
+        for &item in &process.held {
+            let received = &mut self.items[item as usize].received;
+            *received = received.without(NodeSet::of(node));
+        }
+        std::mem::take(&mut process.held)
+    }
+
+    pub fn deliver(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let trigger = log.owner(id);
+        let mut episode = self.advance(item, self.is_overdue(item, record), id, log);
+        let tracked = &mut self.items[item as usize];
+        // What a loss has stopped may also be released by the messages of a later item.
+        let was_stuck = episode == tracked.episode && (tracked.has_loss || self.releasing_input == Some(record.cause));
+        if let Some(later) = trigger.filter(|&trigger| was_stuck && trigger > episode) {
+            (episode, self.releasing_input) = (later, Some(record.cause));
+        }
+        let process = &mut self.processes[usize::from(record.node)];
+        if process.held.remove(&item) && record.cause != NONE {
+            log.cite(record.cause);
+            // A release is not told before the deliveries that it had to wait for.
+            episode = episode.max(process.catch_up);
+        }
+        if std::ptr::eq(log.episode(episode).kind, &CATCH_UP) {
+            process.catch_up = episode.max(process.catch_up);
+        }
+        log.assign(id, Some(episode));
+        process.deliveries.push((item, id));
+        let position = process.deliveries.len() as u32;
+        let kind =
+            if tracked.delivered.insert(record.node) { FactKind::Delivered(position) } else { FactKind::Redelivered };
+        self.add_fact(episode, Fact { kind, item, node: record.node, record: id });
+        log.feature(id);
+        log.decide(episode, id);
+    }
+}
+
+pub(super) fn sent_messages(send: &Record) -> std::ops::Range<MessageId> {
+    send.message..send.message + u32::from(send.count)
+}
