@@ -11,6 +11,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
+mod episodes;
 mod explain;
 mod from_log;
 mod hints;
@@ -28,6 +29,7 @@ use borsh::BorshSerialize;
 use lightcone_base::clock;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::peers::{self, Vector};
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck,
@@ -228,6 +230,10 @@ impl Presentation for VectorClocks {
 
     fn diagram_hints(_ctx: &Context<Self>) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints))
+    }
+
+    fn narrator(ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx.processes())))
     }
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
