@@ -28,6 +28,7 @@
 
 mod account;
 mod checks;
+mod episodes;
 mod explain;
 mod hints;
 mod labels;

@@ -4,6 +4,7 @@ use super::note::Note;
 use super::{Durable, Message, TotalOrder, account, checks, explain, labels, panels, reasons};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Context, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, TracePrefix,
 };
@@ -91,6 +92,10 @@ impl Presentation for TotalOrder {
 
     fn diagram_hints(_ctx: &Context<Self>) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(crate::hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(crate::episodes::Episodes::new(ctx.processes())))
     }
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {

@@ -1,0 +1,93 @@
+//! Exact stories of small runs, and the facts of random ones against their JSON traces.
+
+use lightcone_engine::explore::random_scenario;
+use lightcone_engine::{Run, run};
+use lightcone_protocol::Protocol;
+use lightcone_spec::Setup;
+use lightcone_test_support::stories::{checked_story, story_text};
+use lightcone_test_support::{TraceLine, assert_golden, scaled_cases, timed_actions_json, transcript, valid_scenario};
+
+/// Compares a story with `golden/story-NAME.txt`.
+fn assert_story(name: &str, setup: &str, actions: &[(u32, &str)]) {
+    let text = format!(
+        r#"{{"format":"lightcone/1","lab":"total-order","setup":{setup},
+            "network":{{"delay_ms":{{"uniform":[10,12]}}}},"acts":[{}],"until_ms":2000}}"#,
+        timed_actions_json(actions)
+    );
+    let story = story_text(&run(valid_scenario(crate::parse, &text)));
+    assert_golden(env!("CARGO_MANIFEST_DIR"), &format!("story-{name}"), &story);
+}
+
+fn multicast(node: &str, payload: &str) -> String {
+    format!(r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#)
+}
+
+#[test]
+fn a_restart_releases_what_waited_for_the_process() {
+    assert_story(
+        "crash",
+        "{}",
+        &[
+            (1, &multicast("P1", "A")),
+            (50, r#"{"crash":{"node":"P3"}}"#),
+            (60, &multicast("P2", "B")),
+            (90, &multicast("P1", "C")),
+            (150, r#"{"restart":{"node":"P3"}}"#),
+        ],
+    );
+}
+
+#[test]
+fn the_outcome_says_what_waits_for_the_sequencer() {
+    assert_story(
+        "sequencer",
+        r#"{"algorithm":"sequencer"}"#,
+        &[(1, &multicast("P2", "A")), (50, r#"{"pause":{"node":"P1"}}"#), (60, &multicast("P3", "B"))],
+    );
+}
+
+#[test]
+fn a_single_process_waits_for_nobody() {
+    assert_story("alone", r#"{"processes":1}"#, &[(1, &multicast("P1", "A"))]);
+}
+
+/// Compares a step's text with its records. Returns the claim that is wrong or missing.
+fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
+    for sentence in text.split(". ").filter(|sentence| !sentence.contains("which")) {
+        let Some((subject, _)) = sentence.split_once(" deliver it").or(sentence.split_once(" delivers it")) else {
+            continue;
+        };
+        for name in run.names().iter().filter(|name| subject == "All" || subject.contains(*name)) {
+            let mut deliveries = lines.iter().filter(|line| line.node == *name && line.kind == "deliver");
+            if !deliveries.any(|line| {
+                !sentence.ends_with("no") || text.contains(&format!("{sentence}. {}", line.data["position"]))
+            }) {
+                return Err(format!("{name}: {sentence}"));
+            }
+        }
+    }
+
+    Ok(())
+}
+
+#[test]
+fn random_stories_agree_with_their_traces() {
+    let switches = crate::TotalOrder::spec().switches;
+    for seed in 0..scaled_cases(150) {
+        let switch = (seed % 2 == 1).then(|| switches[seed as usize / 2 % switches.len()].name);
+        let setup = Setup { broken: switch.into_iter().collect(), ..Setup::default() };
+        let run = run(random_scenario(&crate::LAB, &setup, seed));
+        let story = checked_story(&run);
+        let mut lines = vec![Vec::new(); story.steps.len()];
+        transcript(&run, |line| {
+            match story.step_of(line.id as u32) {
+                Some(step) => lines[step].push(line.clone()),
+                None => assert!(line.kind != "deliver", "seed {seed}: record {} has no step", line.id),
+            }
+            None
+        });
+        for (step, lines) in story.steps.iter().zip(&lines).filter(|(step, _)| !step.is_folded) {
+            assert_eq!(check_step(&run, &step.text, lines), Ok(()), "seed {seed}: {}", step.text);
+        }
+    }
+}
