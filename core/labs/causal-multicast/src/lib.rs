@@ -24,6 +24,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
+mod episodes;
 mod explain;
 mod hints;
 mod labels;
@@ -42,6 +43,7 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::peers::{self, Vector};
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation, ProcessInfo,
     ProcessView, Protocol, RuleCheck, TracePrefix,
@@ -460,6 +462,10 @@ impl Presentation for CausalMulticast {
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx.processes())))
     }
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
