@@ -27,6 +27,7 @@ mod anti_entropy;
 mod checks;
 mod client;
 mod clocks;
+mod episodes;
 mod explain;
 mod hints;
 mod labels;
@@ -47,6 +48,7 @@ pub use client::Request;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::process_names::{self};
+use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
     BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
     ProcessInfo, ProcessView, Protocol, RuleCheck, TracePrefix,
@@ -408,6 +410,10 @@ impl Presentation for CausalKv {
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx)))
     }
 
     fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
