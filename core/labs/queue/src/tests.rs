@@ -2,6 +2,7 @@
 
 mod control;
 mod golden;
+mod hints;
 mod known_bugs;
 mod random;
 mod scenarios;

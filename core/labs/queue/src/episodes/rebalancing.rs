@@ -299,7 +299,7 @@ fn describe_move(cx: &Cx<'_>, moved: &Move, text: &mut Sentences) {
             text.add("Both", "now act as the owner");
         }
     } else if moved.input.is_none() && moved.is_contested {
-        text.add(from, format!("steps down, so {to} keeps {queues}"));
+        text.add(from, format!("steps down, leaving {queues} to {to}"));
     } else {
         let (subject, verb) = match moved.queues.len() {
             1 => (format!("The queue {queues}"), "moves"),

@@ -8,7 +8,7 @@ use lightcone_spec::{RuleKind, Setup};
 use lightcone_trace::RecordKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-fn scenario(id: &str) -> Scenario {
+pub(super) fn scenario(id: &str) -> Scenario {
     let builtin = SPEC.scenario(id).expect("the lab has this scenario");
     crate::parse(&builtin.json()).unwrap_or_else(|e| panic!("{id}: {e}"))
 }

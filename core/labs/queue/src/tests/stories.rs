@@ -1,6 +1,7 @@
 //! The steps of runs, and their facts checked against the trace.
 
 use super::random::busy_scenario;
+use super::scenarios::scenario;
 use crate::LAB;
 use crate::spec::SPEC;
 use lightcone_engine::explore::random_scenario;
@@ -14,10 +15,7 @@ use std::collections::BTreeSet;
 
 #[test]
 fn stories_of_faults_and_ring_changes() {
-    let story = |id| {
-        let builtin = SPEC.scenario(id).expect("the lab has this scenario");
-        story_text(&run(crate::parse(&builtin.json()).expect("the scenario is valid")))
-    };
+    let story = |id| story_text(&run(scenario(id)));
     let stories = ["consumer-crash", "owner-crash-before", "partition", "comeback", "poison", "join"].map(story);
     lightcone_test_support::assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
 }
@@ -50,7 +48,7 @@ fn check_facts(run: &Run) {
 
 #[test]
 fn stories_of_random_runs_agree_with_their_traces() {
-    for seed in 0..scaled_cases(40).max(10) {
+    for seed in 0..scaled_cases(12).max(10) {
         let mut setup = Setup::default();
         setup.toggle_switch(SPEC.switches[seed as usize % SPEC.switches.len()].name);
         check_facts(&run(random_scenario(&LAB, &setup, seed)));
