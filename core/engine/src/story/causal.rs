@@ -116,7 +116,9 @@ impl CausalNarrator {
                 self.add_outcome(run, id, Fact::Replied(id), log);
             }
             // Without bands, a state record's label is all that is known about the state.
-            RecordKind::State if self.next_band == 0 => self.add_outcome(run, id, Fact::Noted(id), log),
+            RecordKind::State if self.next_band == 0 && !run.is_program() => {
+                self.add_outcome(run, id, Fact::Noted(id), log)
+            }
             RecordKind::Local => self.add_outcome(run, id, Fact::Noted(id), log),
             _ => {}
         }
@@ -124,7 +126,7 @@ impl CausalNarrator {
         while self.next_band < bands.len() && bands.at(self.next_band).record <= id {
             let change = bands.at(self.next_band);
             self.processes[usize::from(change.node)].band = Some(self.next_band);
-            if change.band.is_some() && change.node == record.node && record.kind != RecordKind::Crash {
+            if !is_action || self.processes[usize::from(change.node)].input == id {
                 self.add_outcome(run, id, Fact::State(self.next_band), log);
             }
             self.next_band += 1;

@@ -14,6 +14,7 @@ mod modules;
 mod python;
 mod rules;
 mod settings;
+mod stories;
 
 use crate::{Interpreter, PYTHON, install, install_yield_check};
 use lightcone_engine::Run;

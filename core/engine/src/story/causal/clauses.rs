@@ -7,7 +7,7 @@ use lightcone_protocol::episodes::{count_in_words, join_with_and, loss_reason};
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-const LABEL_CHARS_MAX: usize = 32;
+const LABEL_CHARS_MAX: usize = 40;
 /// Longer lists of processes or values are counted.
 pub(super) const LISTED_MAX: usize = 4;
 
@@ -37,9 +37,19 @@ pub(super) fn list_names(run: &Run, nodes: &BTreeSet<NodeId>, is_subject: bool) 
 /// A verb for one subject and for several.
 pub(super) type Verb = [&'static str; 2];
 
-pub(super) const SEND: Verb = ["sends", "send"];
-pub(super) const BECOME: Verb = ["becomes", "become"];
+const START: Verb = ["starts in state", "start in state"];
+const SEND: Verb = ["sends", "send"];
+
 pub(super) const DELIVER: Verb = ["delivers", "deliver"];
+
+/// A process becomes “leader”, but not “balance 90”.
+fn verb_for_entering(state: &str) -> Verb {
+    if state.len() > 2 && state.chars().all(char::is_alphabetic) {
+        ["becomes", "become"]
+    } else {
+        ["changes to", "change to"]
+    }
+}
 
 pub(super) struct Clause {
     subjects: BTreeSet<NodeId>,
@@ -62,10 +72,15 @@ impl<'a> Clauses<'a> {
         self.list.len()
     }
 
-    /// Adds a process to an equal clause, unless that would reorder its own states or deliveries.
+    /// Adds a process to an equal clause, unless that comes before its own last clause or the last message to it.
     pub(super) fn add(&mut self, node: NodeId, verb: Verb, object: String) -> &mut Clause {
-        let previous = self.list.iter().rposition(|clause| clause.verb == verb && clause.subjects.contains(&node));
-        let start = previous.filter(|_| verb != SEND).map_or(0, |position| position + 1);
+        let own = self.list.iter().rposition(|clause| clause.subjects.contains(&node));
+        let cause = self.list.iter().rposition(|clause| verb != START && clause.receivers.contains(&node));
+        let start = match own {
+            // Further messages of a kind only add their receivers.
+            Some(own) if verb == SEND => own,
+            _ => own.max(cause).map_or(0, |last| last + 1),
+        };
         let equal = (start..self.len()).find(|&i| self.list[i].verb == verb && self.list[i].object == object);
         let position = equal.unwrap_or(self.len());
         if equal.is_none() {
@@ -86,9 +101,17 @@ impl<'a> Clauses<'a> {
             }
             Fact::State(position) => {
                 let change = trace.bands.at(position);
-                let is_initial = matches!(trace.record(change.record).kind, RecordKind::Boot | RecordKind::Restart);
-                let verb = if is_initial { ["starts as", "start as"] } else { BECOME };
-                (change.record, verb, quote(&change.band.unwrap_or_default().text()))
+                let mut changes = (0..=position).rev().map(|earlier| trace.bands.at(earlier));
+                let state = changes
+                    .find_map(|other| other.band.filter(|_| other.node == change.node))
+                    .unwrap_or_default()
+                    .text();
+                let verb = match trace.record(change.record).kind {
+                    _ if change.band.is_none() => ["leaves state", "leave state"],
+                    RecordKind::Boot | RecordKind::Restart => START,
+                    _ => verb_for_entering(&state),
+                };
+                (change.record, verb, quote(&state))
             }
             Fact::Delivered(id) => (id, DELIVER, quote(&run.label(id))),
             Fact::Noted(id) => (id, ["reports", "report"], quote(&run.label(id))),
@@ -166,6 +189,10 @@ pub(super) fn describe_losses(run: &Run, facts: &[Fact]) -> Vec<String> {
         let kind = run.message_kind(messages[0]);
         let receivers = list_names(run, &messages.iter().map(|&id| trace.message(id).to).collect(), false);
         if let [only] = messages[..] {
+            let same_kind = facts.iter().filter(|fact| matches!(fact, Fact::Sent(id) if run.message_kind(*id) == kind));
+            if same_kind.eq([&Fact::Sent(only)]) {
+                return format!("The {} to {receivers} is {reason}", quote(kind));
+            }
             return format!("{}'s {} to {receivers} is {reason}", name(trace.message(only).from), quote(kind));
         }
         let is_uniform = messages.iter().all(|&id| run.message_kind(id) == kind);

@@ -12,7 +12,7 @@ use lightcone_trace::{Action, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An episode with more clauses is summarised.
-const CLAUSES_MAX: usize = 6;
+const CLAUSES_MAX: usize = 7;
 const HEADING_CHARS_MAX: usize = 15;
 /// More replies or open requests than this are counted.
 const REQUESTS_LISTED_MAX: usize = 2;
@@ -104,6 +104,7 @@ impl CausalNarrator {
         let messages = name_messages(run, &facts).map(|messages| format!(", with {messages}")).unwrap_or_default();
         let mut sentences = vec![format!("{} {plural} follow{messages}", counted(episodes.len(), "", "more"))];
         sentences.extend(describe_losses(run, &facts));
+        sentences.extend(count_states(run, &facts));
         sentences.extend(summarise_outcomes(run, &facts, None));
         Wording::new(counted(episodes.len(), "", plural), paragraph(&sentences))
     }
@@ -112,7 +113,7 @@ impl CausalNarrator {
         let (mut states, mut deliveries) = (Clauses::new(run), Clauses::new(run));
         for change in self.processes.iter().filter_map(|process| Some(run.trace().bands.at(process.band?))) {
             if let Some(band) = change.band.filter(|_| log.faults().status(change.node) != Status::Crashed) {
-                states.add(change.node, ["is", "are"], quote(&band.text()));
+                states.add(change.node, ["is in state", "are in state"], quote(&band.text()));
             }
         }
         deliveries.add_deliveries(["has delivered", "have delivered"], self.deliveries.iter().copied());
@@ -163,13 +164,19 @@ fn describe_facts<'a>(
     if fits {
         return [clauses.sentences(), describe_losses(run, facts)].concat();
     }
-    let kind_of = |fact: &Fact| if let Fact::Sent(id) = fact { Some(run.message_kind(*id)) } else { None };
-    let first_kind = facts.iter().find_map(kind_of);
+    let source = |fact: &Fact| match *fact {
+        Fact::Sent(id) => Some((run.trace().message(id).from, run.message_kind(id))),
+        _ => None,
+    };
+    let first_source = facts.iter().find_map(source);
     let (first, rest): (Vec<Fact>, Vec<Fact>) =
-        facts.iter().partition(|fact| first_kind.is_some() && kind_of(fact) == first_kind);
+        facts.iter().partition(|fact| first_source.is_some() && source(fact) == first_source);
     clauses = opening();
     first.into_iter().for_each(|fact| clauses.add_fact(fact, request));
-    let later = name_messages(run, &rest).map(|messages| format!("This leads to {messages}"));
+    let later = name_messages(run, &rest).map(|messages| {
+        let verb = if messages.ends_with('s') { "follow" } else { "follows" };
+        format!("{} {verb}", capitalised(&messages))
+    });
     [clauses.sentences(), Vec::from_iter(later), describe_losses(run, facts), summarise_outcomes(run, facts, request)]
         .concat()
 }
@@ -188,6 +195,25 @@ fn name_messages(run: &Run, facts: &[Fact]) -> Option<String> {
     (count > 0).then(|| count_in_words(count, &format!("{noun} message"), &format!("{noun} messages")))
 }
 
+/// How often each state is entered, if there are a few. The last states alone would hide every turn at a lock.
+fn count_states(run: &Run, facts: &[Fact]) -> Option<String> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for fact in facts {
+        if let Fact::State(position) = *fact
+            && let Some(band) = run.trace().bands.at(position).band
+        {
+            *counts.entry(band.word).or_default() += 1;
+        }
+    }
+    let times = |count| match count {
+        1 => "once".into(),
+        2 => "twice".into(),
+        _ => count_in_words(count, "", "times"),
+    };
+    let entries = counts.iter().map(|(state, count)| format!("{} {}", quote(state), times(*count)));
+    (2..=LISTED_MAX).contains(&counts.len()).then(|| format!("Processes enter {}", join_with_and(entries)))
+}
+
 /// Each process's last state, its deliveries, and the replies.
 fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> Vec<String> {
     let (mut last_states, mut delivered, mut replies) = (BTreeMap::new(), Vec::new(), Vec::new());
@@ -201,7 +227,9 @@ fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> V
     }
     let [mut states, mut deliveries, mut rest] = [(); 3].map(|()| Clauses::new(run));
     for (&node, &position) in &last_states {
-        states.add(node, ["ends as", "end as"], quote(&run.trace().bands.at(position).band.unwrap_or_default().text()));
+        if let Some(band) = run.trace().bands.at(position).band {
+            states.add(node, ["reaches state", "reach state"], quote(&band.text()));
+        }
     }
     deliveries.add_deliveries(DELIVER, delivered.iter().copied());
     let mut sentences =
