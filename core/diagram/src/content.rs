@@ -316,10 +316,11 @@ impl Selector<'_> {
         if let Some(plan) = self.plan.filter(|_| !self.is_pinned(id)) {
             let is_in_group =
                 self.content.lanes.of_node(record.node).is_some_and(|lane| self.content.lanes.all[lane].is_group);
-            if !plan.shows(id) || is_in_group && !plan.is_featured(id) {
+            if !plan.shows(id) || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout) {
                 return false;
             }
-            if plan.is_featured(id) && record.message == NONE {
+            // A band shows a change of state better than a mark.
+            if plan.is_featured(id) && record.message == NONE && record.kind != RecordKind::State {
                 return true;
             }
         }

@@ -157,6 +157,7 @@ struct RowLayout<'a> {
     /// The place of each of the content's marks.
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
+    enclosures: Vec<partitions::Enclosure>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
     backdrop_len: usize,
     /// The event whose past and future are shown.
@@ -218,6 +219,7 @@ impl<'a> RowLayout<'a> {
             is_last_row,
             spots: Vec::new(),
             bands: Vec::new(),
+            enclosures: Vec::new(),
             backdrop_len: 0,
             focus,
         }
@@ -225,8 +227,8 @@ impl<'a> RowLayout<'a> {
 
     fn draw(mut self) -> Scene {
         self.draw_ruler();
+        self.draw_partitions();
         self.draw_lanes();
-        let partitions = self.draw_partitions();
         self.draw_cursor();
         self.backdrop_len = self.painter.scene.items.len();
         if self.content.is_dense {
@@ -253,7 +255,7 @@ impl<'a> RowLayout<'a> {
             }
             self.draw_selection_letters();
             let shown_callouts = self.draw_steps();
-            self.label_partitions(&partitions);
+            self.label_partitions();
             self.painter.label_arrows(&lines, &rounds);
             self.label_bars();
             self.draw_notes(&shown_callouts);

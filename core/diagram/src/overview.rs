@@ -155,10 +155,16 @@ impl OverviewPlan {
     fn traffic(&self, run: &Run, index: &DiagramIndex) -> Vec<Traffic> {
         let log = &self.story.log;
         let mut all = vec![Traffic::default(); log.episodes().len()];
+        let (mut changes, mut last_change) = (index.changes().iter().copied().peekable(), 0);
         for id in 0..log.record_count() {
+            last_change = changes.next_if_eq(&id).unwrap_or(last_change);
             let (Some(episode), record) = (log.owner(id), run.trace().record(id)) else { continue };
             let traffic = &mut all[episode as usize];
-            if matches!(record.kind, RecordKind::Send | RecordKind::Receive) && !traffic.members.contains(&record.node)
+            // A process that hears of a round only after a later repair was not there at the time of its bar.
+            let is_in_time = last_change <= log.episode(episode).deciding;
+            if is_in_time
+                && matches!(record.kind, RecordKind::Send | RecordKind::Receive)
+                && !traffic.members.contains(&record.node)
             {
                 traffic.members.push(record.node);
             }
@@ -197,7 +203,12 @@ impl OverviewPlan {
         };
         let is_drawn = match detail {
             StepDetail::Arrows => prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id),
-            StepDetail::Bars if is_message && self.bar_of(id).is_some() => false,
+            StepDetail::Bars
+                if (is_message || matches!(record.kind, RecordKind::Request | RecordKind::Reply))
+                    && self.bar_of(id).is_some() =>
+            {
+                false
+            }
             StepDetail::Outline | StepDetail::Bars => prominence == Prominence::Featured,
             StepDetail::Folded => false,
         };

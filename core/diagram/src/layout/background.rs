@@ -13,6 +13,8 @@ use std::rc::Rc;
 
 /// The width of a column of the density picture.
 const COLUMN_PX: f32 = 2.0;
+/// A band in a folded column that is narrower than this has no word.
+const SLIVER_PX_MAX: f32 = 24.0;
 /// A dense view draws at most this many faults and search hits.
 const DENSE_MARKS_MAX: usize = 400;
 
@@ -46,19 +48,30 @@ impl RowLayout<'_> {
             }
         };
         let (mut idle_count, mut from) = (0, starts.first().map_or(0.0, |start| x_of(start.record)));
+        let mut slivers: Vec<BandSpan> = Vec::new();
         for (i, start) in starts.iter().enumerate() {
             let end = starts.get(i + 1).map(|next| x_of(next.record));
             let end = end.or_else(|| self.end_of_unfinished_box(start.band.as_ref()?, from));
             let to = end.unwrap_or(self.plot_end()).min(self.plot_end()).max(from);
             let (left, is_idle) =
                 (from.max(self.plot.x), start.band.as_ref().is_some_and(|band| band.hue == Hue::Grey));
-            if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
+            let is_folded = self.view.overview().is_some_and(|plan| plan.fold_at(start.record).is_some());
+            if let Some(hint) = start.band.as_ref().filter(|_| is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)))
+            {
+                // Thousands of turns may share a few pixels.
+                let is_covered =
+                    slivers.iter().rev().take(4).any(|other| other.hint.hue == hint.hue && to - other.from < 2.0);
+                slivers.extend((!is_covered).then(|| BandSpan {
+                    y: self.lane_y(lane),
+                    from: left,
+                    to,
+                    hint: Rc::clone(hint),
+                    is_darker: false,
+                }));
+            } else if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
                 let hint = match hint.shape {
-                    BandShape::Solid
-                        if !self.view.shares_marks()
-                            || self.view.overview().is_some_and(|plan| plan.fold_at(start.record).is_some()) =>
-                    {
+                    BandShape::Solid if !self.view.shares_marks() || is_folded => {
                         Rc::new(BandHint { shape: BandShape::Plain, footnote: None, ..BandHint::clone(hint) })
                     }
                     _ => Rc::clone(hint),
@@ -68,6 +81,7 @@ impl RowLayout<'_> {
             }
             from = to;
         }
+        slivers.iter().for_each(|sliver| self.painter.draw_sliver(sliver));
     }
 
     /// A state lasts until it changes, but a transaction in progress is drawn only as far as it has got, with room for its name.

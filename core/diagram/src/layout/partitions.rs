@@ -3,9 +3,10 @@
 use super::RowLayout;
 use crate::label_placer::Size;
 use crate::painter::TextStyle;
-use crate::scene::{Point, Rect};
+use crate::scene::{Point, Rect, Shape};
 use crate::theme::ColourRole;
 use lightcone_protocol::episodes::{FaultState, join_with_and};
+use lightcone_trace::hints::Hue;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::ops::Range;
 
@@ -14,9 +15,11 @@ const SPINE_PX: f32 = 7.0;
 /// The largest distance between an outline and the lanes in it.
 const PADDING_MAX: f32 = 24.0;
 
-/// One part of an outline, and what to write at it, longest wording first.
+/// The outline of one side, and what to write at it, longest wording first.
 pub(super) struct Enclosure {
-    rect: Rect,
+    /// The partition, and what ends it.
+    records: [Option<RecordId>; 2],
+    parts: Vec<Rect>,
     wordings: Vec<String>,
 }
 
@@ -27,12 +30,12 @@ impl RowLayout<'_> {
         groups.iter().position(|group| group.contains(&self.content.lanes.all[lane].node))
     }
 
-    pub(super) fn draw_partitions(&mut self) -> Vec<Enclosure> {
-        let mut all = Vec::new();
+    pub(super) fn draw_partitions(&mut self) {
         for &id in self.index.changes() {
             let Some(Action::Partition(groups)) = self.run.action_of(id) else { continue };
             let from = self.projection.x_of(id);
-            let to = self.end_of_partition(id).map_or(f32::MAX, |end| self.projection.x_of(end));
+            let end = self.end_of_partition(id);
+            let to = end.map_or(f32::MAX, |end| self.projection.x_of(end));
             if to <= self.plot.x || from >= self.plot_end() {
                 continue;
             }
@@ -40,10 +43,15 @@ impl RowLayout<'_> {
             let span = from.max(self.plot.x - 20.0)..to.min(self.plot_end() + 20.0);
             let sides = FaultState::sides_of(groups, self.run.names().len());
             for side in &sides[..sides.len() - 1] {
-                all.extend(self.enclose(side, &span));
+                self.enclose(side, &span, [Some(id), end]);
             }
         }
-        all
+    }
+
+    /// The top of the edge at which an outline begins or ends with a record.
+    pub(super) fn enclosure_corner(&self, id: RecordId) -> Option<Point> {
+        let enclosure = self.enclosures.iter().rfind(|enclosure| enclosure.records.contains(&Some(id)))?;
+        Some((self.projection.x_of(id), enclosure.parts.first()?.y + self.painter.band_half()))
     }
 
     fn end_of_partition(&self, id: RecordId) -> Option<RecordId> {
@@ -56,7 +64,7 @@ impl RowLayout<'_> {
         })
     }
 
-    fn enclose(&mut self, side: &[NodeId], span: &Range<f32>) -> Vec<Enclosure> {
+    fn enclose(&mut self, side: &[NodeId], span: &Range<f32>, records: [Option<RecordId>; 2]) {
         let lanes = &self.content.lanes;
         let has_outsider = |lane: usize| {
             let first = lanes.of_node(lanes.all[lane].node);
@@ -74,6 +82,7 @@ impl RowLayout<'_> {
         let mut outline: Vec<Point> = parts.iter().flat_map(corners).collect();
         if let [first, .., last] = &mut outline[..] {
             (first.0, last.0) = (span.start, span.start);
+            self.painter.add(Shape::Polygon(outline.clone()), ColourRole::tint(Hue::Purple), 0.45);
         }
         for (&from, &to) in outline.iter().zip(outline.iter().cycle().skip(1)) {
             self.painter.line([from, to], 1.2, Some((5.0, 3.5)), ColourRole::Muted, 1.0);
@@ -82,13 +91,13 @@ impl RowLayout<'_> {
         let names = join_with_and(side.iter().map(|&node| &self.run.names()[usize::from(node)]));
         let long =
             if parts.len() > 1 { format!("{names}, cut off together") } else { "Cut off from the others".into() };
-        parts.into_iter().map(|rect| Enclosure { rect, wordings: vec![long.clone(), "Cut off".into()] }).collect()
+        self.enclosures.push(Enclosure { records, parts, wordings: vec![long, "Cut off".into()] });
     }
 
-    pub(super) fn label_partitions(&mut self, enclosures: &[Enclosure]) {
+    pub(super) fn label_partitions(&mut self) {
         let style = TextStyle::MUTED.with_halo();
-        for Enclosure { rect, wordings } in enclosures {
-            let _ = wordings.iter().any(|text| {
+        for Enclosure { parts, wordings, .. } in &self.enclosures {
+            let _ = wordings.iter().flat_map(|text| parts.iter().map(move |rect| (text, rect))).any(|(text, rect)| {
                 let Size { w, h } = self.painter.text_size(text, style);
                 let (centred, reach) = (rect.x + (rect.w - w) / 2.0, (rect.w - w) / 2.0 + 12.0);
                 let shifts = (-10..=10).map(|i| i as f32 / 10.0).filter(|_| reach >= 0.0);

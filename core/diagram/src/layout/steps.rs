@@ -6,7 +6,7 @@ use crate::marks::point_before_end;
 use crate::painter::{SMALL_FONT, TextStyle};
 use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
-use lightcone_trace::{RecordId, RecordKind};
+use lightcone_trace::{Action, RecordId, RecordKind};
 
 const NUMBER_RADIUS: f32 = 9.5;
 /// How far a number may move along its lane. From `LEADER_PX` on, a line joins it to its mark.
@@ -33,6 +33,7 @@ impl RowLayout<'_> {
     pub(super) fn reserve_step_lines(&mut self) {
         for id in self.view.excerpt.events.iter().map(|event| event.id) {
             if !self.starts_section(id)
+                && self.enclosure_corner(id).is_none()
                 && self.content.records.contains(&id)
                 && self.content.mark_of(id).is_none()
                 && self.trace.record(id).kind != RecordKind::Drop
@@ -114,10 +115,16 @@ impl RowLayout<'_> {
         }
         let cross = self.painter.scene.arrows.iter().find(|arrow| arrow.end == Some(id)).map(|arrow| arrow.to);
         let (top, bottom) = (self.plot.y + 2.0, self.plot.y + self.plot.h - 6.0);
-        let at = cross.unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
+        // A request that is refused, or has to wait, concerns only its process.
+        let requester = self.run.action_of(id).and_then(|action| {
+            if let Action::Request(request) = action { self.content.lanes.of_node(request.node) } else { None }
+        });
+        let local = self.enclosure_corner(id).or(requester.map(|lane| (x, self.lane_y(lane))));
+        let at = cross.or(local).unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
         self.painter.owner = Some(ShapeOwner::Event(id));
         match cross {
             Some(at) => self.painter.add(Shape::Ring { at, r: 7.5, width: 0.8, filled: false }, ColourRole::Muted, 1.0),
+            None if local.is_some() => self.painter.draw_anchor(at),
             None => {
                 let ink = if kind == RecordKind::Violation { ColourRole::Bad } else { ColourRole::Muted };
                 self.painter.line([(x, top), (x, bottom)], 1.2, Some((6.0, 3.0)), ink, 1.0);

@@ -10,6 +10,7 @@ use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::rc::Rc;
 
 const CORNER_RADIUS: f32 = 4.0;
+const SLIVER_PX_MIN: f32 = 3.5;
 /// How far a solid band reaches beyond its records, so that arrows end on its edge and not at its corners.
 pub(super) const SOLID_OVERHANG: f32 = 8.0;
 /// The font size of a band whose word is one letter.
@@ -71,6 +72,15 @@ impl Painter {
             for y in [y, y + h] {
                 self.line([(left, y), (right, y)], 1.0, Some((4.0, 3.0)), ColourRole::ink(span.hint.hue), 0.6);
             }
+        }
+    }
+
+    /// Draws a band that has no room for round corners. It is stronger, so that short turns show among long waits.
+    pub(crate) fn draw_sliver(&mut self, span: &BandSpan) {
+        let rect = Rect { x: span.from, w: (span.to - span.from).max(SLIVER_PX_MIN), ..self.band_rect(span) };
+        self.add(Shape::Fill(rect), span.fill(), 1.0);
+        if !matches!(span.hint.hue, Hue::Grey | Hue::Amber) {
+            self.add(Shape::Fill(rect), ColourRole::ink(span.hint.hue), 0.4);
         }
     }
 

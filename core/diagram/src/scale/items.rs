@@ -21,6 +21,8 @@ const AMPLE_BAND_PX: f32 = 52.0;
 /// Room around the word of a band, and beside a column's heading for a step's number.
 pub(super) const WORD_PADDING: f32 = 15.0;
 pub(super) const HEADING_PADDING: f32 = 36.0;
+/// The room that a state's letter always gets on a track.
+const LETTER_PX: f32 = 22.0;
 /// The room for a step's number in an overview, and after its heading.
 const NUMBER_PX: f32 = 22.0;
 const HEADING_GAP: f32 = 10.0;
@@ -178,16 +180,17 @@ impl Collector<'_> {
                 }
                 continue;
             }
-            let keeps_instants = row.track.is_some() && time(start) > 0;
-            let lasts =
-                next.is_none_or(|next| keeps_instants || time(next) > time(start) && !self.is_within_bar(start, next));
+            let keeps_instants = row.track.is_some() && is_letter(start);
+            let lasts = next.is_none_or(|next| {
+                keeps_instants && time(start) > 0 || time(next) > time(start) && !self.is_within_bar(start, next)
+            });
             let band = start.band.as_deref().filter(|_| lasts);
-            let word = band.and_then(|band| band.wordings.get(band.wordings.len() / 2));
+            let word = band.and_then(|band| self.tight_wording(band));
             // A lane's last state is part of the outcome, even if the lane has had it before.
             let is_new = word.is_some_and(|word| !seen.contains(&word) || next.is_none() && seen.last() != Some(&word));
-            let mut need = band.map(|band| band_need(band, is_new, self.view.shares_marks())).unwrap_or_default();
+            let mut need = band.map(|band| band_need(band, word, is_new, self.view.shares_marks())).unwrap_or_default();
             if keeps_instants && band.is_some() {
-                need.word_px = need.word_px.map(|px| px.max(BAND_FONT + WORD_PADDING));
+                need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
             if self.view.is_overview() && next.is_none() && band.is_some_and(|band| band.hue != Hue::Grey) {
                 need.word_px[2] = need.word_px[3];
@@ -195,7 +198,9 @@ impl Collector<'_> {
             if start.record < records.start || time(start) == 0 && first_us > 0 {
                 first_band = BandNeed { word_px: need.word_px.map(|px| px.min(need.word_px[2])), ..need };
             } else {
-                let is_sequential = keeps_instants && previous.is_some_and(|previous| time(previous) == time(start));
+                let is_instant =
+                    |previous: &BandStart| is_letter(previous) && time(previous) == time(start) && time(start) > 0;
+                let is_sequential = row.track.is_some() && previous.is_some_and(is_instant);
                 self.items.push(Item { lane: Some(lane), band: Some(need), is_sequential, ..self.item(start.record) });
             }
             seen.extend(word.filter(|_| is_new));
@@ -203,10 +208,18 @@ impl Collector<'_> {
         first_band
     }
 
+    /// The wording that gets room when there is little. In an overview, the steps say the rest.
+    fn tight_wording<'b>(&self, band: &'b BandHint) -> Option<&'b String> {
+        let shortest_word = band.wordings.last().filter(|word| self.view.is_overview() && word.chars().count() > 3);
+        shortest_word.or(band.wordings.get(band.wordings.len() / 2))
+    }
+
     /// Whether a band begins and ends in one closed round, as that of a candidate does.
     fn is_within_bar(&self, start: &BandStart, next: &BandStart) -> bool {
         let Some(plan) = self.view.overview() else { return false };
-        let bar = plan.bar_of(start.record).filter(|bar| plan.bar_of(next.record) == Some(*bar));
+        let log = &plan.story.log;
+        let is_cause = log.owner(next.record).is_some_and(|episode| log.episode(episode).first == start.record);
+        let bar = plan.bar_of(next.record).filter(|bar| is_cause || plan.bar_of(start.record) == Some(*bar));
         bar.is_some_and(|bar| plan.bars[&bar].members.contains(&self.run.trace().record(start.record).node))
     }
 
@@ -263,7 +276,7 @@ impl Collector<'_> {
                 let share = if to_us > from_us { us / (to_us - from_us) as f32 } else { 1.0 };
                 (share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)], share * FOLD_STRETCH)
             }
-            _ if item.allows_break => (MARK_SPACING, 1.0),
+            _ if item.allows_break => (MARK_SPACING, 2.0),
             Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
                 // The wait for a timer, and whatever follows the outcome, need less room than the messages that decide it.
                 let weight =
@@ -336,13 +349,13 @@ impl Collector<'_> {
     }
 }
 
-fn band_need(band: &BandHint, is_new: bool, draws_boxes: bool) -> BandNeed {
-    let width = |position: usize| {
-        band.wordings
-            .get(position)
-            .map_or(0.0, |word| text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING)
-    };
-    let (long, short) = (width(0), width(band.wordings.len() / 2));
+fn is_letter(start: &BandStart) -> bool {
+    start.band.as_ref().and_then(|band| band.wordings.last()).is_some_and(|word| word.chars().count() == 1)
+}
+
+fn band_need(band: &BandHint, short: Option<&String>, is_new: bool, draws_boxes: bool) -> BandNeed {
+    let width = |word: &String| text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING;
+    let [long, short] = [band.wordings.first(), short].map(|word| word.map_or(0.0, width));
     if band.shape == BandShape::Solid && draws_boxes {
         // A box reaches beyond its first and last record.
         return BandNeed { word_px: [short, short, long, long].map(|px| px - WORD_PADDING), is_solid: true };

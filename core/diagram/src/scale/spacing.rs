@@ -9,7 +9,7 @@ use super::items::{
 use super::{AxisScale, Knot, Silence};
 use crate::content::Content;
 use crate::index::TrackRow;
-use crate::overview::OverviewPlan;
+use crate::overview::{Compression, OverviewPlan};
 use crate::painter::MARK_SPACING;
 use crate::{Axis, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
@@ -101,6 +101,8 @@ pub(crate) struct Spacing {
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
+    /// How much of its room a heading gives up when there is little.
+    heading_saving: f32,
     /// Whether a label fits below each lane. Between two tracks, none does.
     label_gaps: Vec<bool>,
     overview: Option<Rc<OverviewPlan>>,
@@ -167,6 +169,12 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
+            heading_saving: match view.excerpt.events.iter().any(crate::KeyEvent::is_automatic) {
+                _ if view.is_overview() => 0.0,
+                // Each column then has a number.
+                true => HEADING_PADDING / 6.0,
+                false => HEADING_PADDING / 2.0,
+            },
             label_gaps: content.lanes.all.iter().skip(1).map(|below| !below.is_continuation).chain([true]).collect(),
             overview: view.overview().cloned(),
             tracks: index.hints.tracks.rows(),
@@ -218,7 +226,7 @@ impl Spacing {
             lanes,
             gap_edges,
             label_gaps: &self.label_gaps,
-            shrinks_headings: pass.label_room <= LabelRoom::Tight && self.overview.is_none(),
+            heading_saving: if pass.label_room <= LabelRoom::Tight { self.heading_saving } else { 0.0 },
             heading_edge: 0.0,
             px: Vec::with_capacity(self.items.len()),
         };
@@ -317,6 +325,7 @@ impl Spacing {
         let ample = self.largest_scale(length, pass.to_scale_us, LabelRoom::Ample);
         if ample.px_per_us > if self.has_columns { 0.0 } else { AMPLE_SCALE_MIN * pass.px_per_us }
             && self.place(pass).pushed >= 1.0
+            && self.overview.as_ref().is_none_or(|plan| plan.compression < Compression::Numbers)
         {
             pass = ample;
         }
@@ -383,7 +392,7 @@ impl Spacing {
 /// The state of one pass from left to right.
 struct PassState<'a> {
     label_gaps: &'a [bool],
-    shrinks_headings: bool,
+    heading_saving: f32,
     label_room: LabelRoom,
     lanes: Vec<LaneCursor>,
     /// How far arrows and their labels reach in the gap below each lane.
@@ -433,7 +442,7 @@ impl PassState<'_> {
     fn commit(&mut self, item: &Item, px: f32) {
         self.px.push(px);
         if item.heading_px > 0.0 {
-            self.heading_edge = px + item.heading_px - if self.shrinks_headings { HEADING_PADDING / 2.0 } else { 0.0 };
+            self.heading_edge = px + item.heading_px - self.heading_saving;
         }
         if let Some((sender, gaps)) = item.arrow {
             let (least_crowded, middle) = (self.least_crowded_gap(gaps), f32::midpoint(self.px[sender], px));

@@ -5,7 +5,7 @@ use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::episodes::{EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and};
-use lightcone_spec::{Delay, LinkChange};
+use lightcone_spec::{Delay, LinkChange, ParamType};
 use lightcone_trace::{
     Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, RecordId, RecordKind,
     drop_reason,
@@ -28,20 +28,29 @@ impl StepWriter<'_> {
     /// Actions of one instant, and what came of them.
     pub(super) fn describe_actions(&self, actions: &[EpisodeId], has_sequel: bool) -> Wording {
         let records: Vec<RecordId> = actions.iter().map(|&action| self.log.episode(action).first).collect();
-        let parts: Vec<Wording> =
-            records.chunk_by(|a, b| self.are_alike(*a, *b)).map(|alike| self.describe_alike(alike)).collect();
-        let (action, last) = (actions[actions.len() - 1], records[records.len() - 1]);
-        let is_accepted = !matches!(self.run.trace().record(last).kind, RecordKind::Refused | RecordKind::Violation);
-        let effect = is_accepted.then(|| self.ask(NarratorQuery::Effect { action, has_sequel })).flatten();
-        let effect = effect.map(|wording| wording.text).or_else(|| self.default_effect(last).filter(|_| !has_sequel));
-        let texts = parts.iter().map(|part| part.text.as_str()).chain(effect.as_deref());
+        // The effect follows the last fault or repair, or else the last action that was accepted.
+        let rank = |&i: &usize| match self.run.trace().record(records[i]).kind {
+            RecordKind::Refused | RecordKind::Violation => None,
+            kind => Some(!matches!(kind, RecordKind::Act | RecordKind::Network)),
+        };
+        let main = (0..records.len()).filter(|i| rank(i).is_some()).max_by_key(rank);
+        let effect = main.and_then(|i| {
+            let told = self.ask(NarratorQuery::Effect { action: actions[i], has_sequel });
+            told.or_else(|| Some(Wording::new("", self.default_effect(records[i]).filter(|_| !has_sequel)?)))
+        });
+        let describe = |ids: &[RecordId]| {
+            ids.chunk_by(|a, b| self.are_alike(*a, *b)).map(|alike| self.describe_alike(alike)).collect::<Vec<_>>()
+        };
+        let (before, after) = records.split_at(main.map_or(0, |i| i + 1));
+        let parts: Vec<Wording> = describe(before).into_iter().chain(effect).chain(describe(after)).collect();
+        let texts = parts.iter().map(|part| part.text.as_str()).filter(|text| !text.is_empty());
         // A timer is only the means to what follows.
         let heading = if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
             ""
         } else {
             &parts[0].heading
         };
-        Wording::new(heading, texts.collect::<Vec<_>>().join(" ").trim_end())
+        Wording::new(heading, texts.collect::<Vec<_>>().join(" "))
     }
 
     fn accepted_action(&self, id: RecordId) -> Option<&Action> {
@@ -97,7 +106,15 @@ impl StepWriter<'_> {
     fn name_action(&self, action: &Action) -> String {
         let (noun, label) = match action {
             Action::Request(request) => {
-                (format!("{}'s request", self.name(request.node)), request.plain_label(self.run.names()))
+                let label = request.plain_label(self.run.names());
+                // A lone value needs no name.
+                let label = match request.operation.args {
+                    [only] if matches!(only.takes, ParamType::Json) => {
+                        label.replacen(&format!(" {}", only.name), "", 1)
+                    }
+                    _ => label,
+                };
+                (format!("{}'s request", self.name(request.node)), label)
             }
             _ => ("The action".into(), action.label(self.run.names())),
         };

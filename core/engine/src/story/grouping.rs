@@ -6,6 +6,7 @@ use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
 /// After this many requests without another action between them, a user's requests are folded like generated load.
 const REQUESTS_TOLD_SINGLY: usize = 24;
+const LOAD_TOLD_SINGLY: usize = 3;
 /// A repetition of at least this many episodes has its last one told singly, to show how it ends.
 const REPETITION_WITH_ENDING_MIN: usize = 5;
 
@@ -25,7 +26,7 @@ fn entry<'a, T: Default>(list: &'a mut Vec<(&'static EpisodeKind, T)>, kind: &'s
 }
 
 /// The episodes of each kind, with the kinds in order of first appearance.
-pub(super) fn by_kind<'a>(log: &EpisodeLog, episodes: impl IntoIterator<Item = &'a EpisodeId>) -> Vec<Vec<EpisodeId>> {
+pub(super) fn by_kind(log: &EpisodeLog, episodes: &[EpisodeId]) -> Vec<Vec<EpisodeId>> {
     let mut kinds: Vec<(_, Vec<EpisodeId>)> = Vec::new();
     for &episode in episodes {
         entry(&mut kinds, log.episode(episode).kind).push(episode);
@@ -44,6 +45,7 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
         groups: Vec::new(),
         counts: Vec::new(),
         request_count: 0,
+        load_count: 0,
     };
     for (_, episode) in order {
         grouper.add(episode);
@@ -78,6 +80,8 @@ struct Grouper<'a> {
     counts: Vec<(&'static EpisodeKind, usize)>,
     /// The user's requests since any other action.
     request_count: usize,
+    /// The requests that a load has generated.
+    load_count: usize,
 }
 
 impl Grouper<'_> {
@@ -93,12 +97,22 @@ impl Grouper<'_> {
         }
         let count = entry(&mut self.counts, episode.kind);
         *count += 1;
-        let is_repeated = !is_action && *count > episode.kind.told_singly;
+        let is_repeated = *count > episode.kind.told_singly;
+        let is_generated = !is_users_request && self.request_of(episode).is_some();
+        self.load_count += usize::from(is_generated);
+        let is_repeated = !is_action && (is_repeated || self.is_part_of_load(episode, is_generated));
         let continues = self.groups.last().is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
         match self.groups.last_mut() {
             Some(group) if continues => group.episodes.push(id),
             _ => self.groups.push(StepGroup { episodes: vec![id], is_folded: is_repeated }),
         }
+    }
+
+    /// Once a load has shown what its requests do, only exceptional episodes interrupt it.
+    fn is_part_of_load(&self, episode: &Episode, is_generated: bool) -> bool {
+        let is_exceptional = episode.kind.is_headline || episode.kind.expands_group;
+        let is_in_fold = self.groups.last().is_some_and(|group| group.is_folded);
+        self.load_count > LOAD_TOLD_SINGLY && !is_exceptional && (is_generated || is_in_fold)
     }
 
     fn continues(&self, group: &StepGroup, episode: &Episode, is_repeated: bool, is_action: bool) -> bool {
@@ -142,6 +156,7 @@ impl Grouper<'_> {
             && group.episodes.last_chunk().is_some_and(|&[previous, last]| {
                 let last = self.log.episode(last);
                 last.kind.told_singly > 1
+                    && self.load_count <= LOAD_TOLD_SINGLY
                     && !self.is_users_request(last)
                     && last.first > self.log.episode(previous).first
             });

@@ -1,8 +1,8 @@
 //! The title and the closing sentence of a run.
 
-use super::{StepWriter, Story, StoryStep, grouping};
+use super::{StepWriter, Story, StoryStep};
 use lightcone_base::format::{capitalised, with_thousands};
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, NarratorQuery, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{EpisodeKind, NarratorQuery, count_in_words, join_with_and};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, NodeId, RecordId, RecordKind};
 
@@ -18,6 +18,18 @@ fn with_article(count: usize, singular: &str, plural: &str) -> String {
     }
 }
 
+/// Counts pairs of a singular and a plural, in order of first appearance.
+fn count_topics(all: impl Iterator<Item = [&'static str; 2]>) -> Vec<String> {
+    let mut counts: Vec<([&str; 2], usize)> = Vec::new();
+    for nouns in all {
+        match counts.iter_mut().find(|(known, _)| known[1] == nouns[1]) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((nouns, 1)),
+        }
+    }
+    counts.into_iter().map(|([singular, plural], count)| with_article(count, singular, plural)).collect()
+}
+
 impl StepWriter<'_> {
     pub(super) fn title(&self, steps: &[StoryStep]) -> String {
         let scenario = self.run.scenario();
@@ -26,15 +38,13 @@ impl StepWriter<'_> {
         if !needs_title {
             return scenario.name().into();
         }
-        let mut kinds = grouping::by_kind(self.log, steps.iter().flat_map(|step| &step.episodes));
-        let kind_of = |similar: &Vec<EpisodeId>| self.log.episode(similar[0]).kind;
-        kinds.retain(|similar| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind_of(similar)));
-        let topic =
-            |similar: &Vec<EpisodeId>| with_article(similar.len(), kind_of(similar).singular, kind_of(similar).plural);
-        let mut topics = self.fault_topics();
-        topics.extend(kinds.iter().filter(|similar| kind_of(similar).is_headline).map(topic));
+        let told = steps.iter().flat_map(|step| &step.episodes).map(|&episode| self.log.episode(episode).kind);
+        let kinds = told.filter(|kind| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind));
+        let nouns = |kind: &EpisodeKind| [kind.singular, kind.plural];
+        let faults = self.action_records().filter_map(|id| self.fault_nouns(id));
+        let mut topics = count_topics(faults.chain(kinds.clone().filter(|kind| kind.is_headline).map(nouns)));
         if topics.is_empty() {
-            topics.extend(kinds.iter().map(topic));
+            topics = count_topics(kinds.map(nouns));
         }
         if topics.len() > TOPICS_MAX {
             topics.splice(TOPICS_MAX.., ["more".into()]);
@@ -46,27 +56,19 @@ impl StepWriter<'_> {
         self.log.episodes().iter().filter(|episode| *episode.kind == EpisodeKind::ACTION).map(|episode| episode.first)
     }
 
-    fn fault_topics(&self) -> Vec<String> {
-        let mut counts: Vec<([&str; 2], usize)> = Vec::new();
-        for id in self.action_records() {
-            let nouns = match (self.run.trace().record(id).kind, self.run.action_of(id)) {
-                (RecordKind::Crash, _) => ["crash", "crashes"],
-                (RecordKind::Pause, _) => ["pause", "pauses"],
-                (RecordKind::Partition, _) => ["partition", "partitions"],
-                (RecordKind::Drop, _) => ["dropped message", "dropped messages"],
-                (RecordKind::Violation, _) => ["violated rule", "violated rules"],
-                (RecordKind::Act, Some(Action::Message { surgery: MessageChange::Duplicate, .. })) => {
-                    ["duplicate", "duplicates"]
-                }
-                (RecordKind::Act, Some(Action::Message { .. })) => ["rescheduled message", "rescheduled messages"],
-                _ => continue,
-            };
-            match counts.iter_mut().find(|(known, _)| *known == nouns) {
-                Some((_, count)) => *count += 1,
-                None => counts.push((nouns, 1)),
+    fn fault_nouns(&self, id: RecordId) -> Option<[&'static str; 2]> {
+        Some(match (self.run.trace().record(id).kind, self.run.action_of(id)) {
+            (RecordKind::Crash, _) => ["crash", "crashes"],
+            (RecordKind::Pause, _) => ["pause", "pauses"],
+            (RecordKind::Partition, _) => ["partition", "partitions"],
+            (RecordKind::Drop, _) => ["dropped message", "dropped messages"],
+            (RecordKind::Violation, _) => ["violated rule", "violated rules"],
+            (RecordKind::Act, Some(Action::Message { surgery: MessageChange::Duplicate, .. })) => {
+                ["duplicate", "duplicates"]
             }
-        }
-        counts.into_iter().map(|([singular, plural], count)| with_article(count, singular, plural)).collect()
+            (RecordKind::Act, Some(Action::Message { .. })) => ["rescheduled message", "rescheduled messages"],
+            _ => return None,
+        })
     }
 
     pub(super) fn outcome(&self) -> String {

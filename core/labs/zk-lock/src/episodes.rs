@@ -25,6 +25,8 @@ static BATCH: EpisodeKind = EpisodeKind::new("batch of requests", "batches of re
 static SEQUEL: EpisodeKind = EpisodeKind::new("delayed request", "delayed requests");
 static FAILURE: EpisodeKind = EpisodeKind::new("failed request", "failed requests");
 static TURN: EpisodeKind = EpisodeKind::new("turn", "turns");
+/// The client that had the last turn has another, and nobody waits.
+static REPEATED_TURN: EpisodeKind = EpisodeKind::new("turn", "turns").folded_after(0);
 static NOTIFICATION: EpisodeKind = EpisodeKind::new("notification", "notifications");
 static FIRST_ELECTION: EpisodeKind = EpisodeKind::new("first election", "first elections");
 static ELECTION: EpisodeKind = EpisodeKind::new("election", "elections").expanding_group();
@@ -35,6 +37,10 @@ static SESSION_LOSS: EpisodeKind = EpisodeKind::new("lost session", "lost sessio
 static REFUSED_WRITE: EpisodeKind = EpisodeKind::new("refused write", "refused writes").headline();
 static REFUSED_READ: EpisodeKind = EpisodeKind::new("refused read", "refused reads");
 static STALE_WRITE: EpisodeKind = EpisodeKind::new("stale write", "stale writes").headline();
+
+fn is_turn(kind: &EpisodeKind) -> bool {
+    *kind == TURN || *kind == REPEATED_TURN
+}
 
 /// Something that goes on across episodes.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -186,6 +192,8 @@ pub(super) struct Episodes {
     last_fault: Option<EpisodeId>,
     has_actions: bool,
     has_locks: bool,
+    /// The latest turn, with its client.
+    last_turn: Option<(EpisodeId, NodeId)>,
     /// The latest receive, timeout or request.
     input: RecordId,
     counter: u64,

@@ -1,8 +1,8 @@
 //! Follows the clients: their requests, turns, connections and accesses to the file.
 
 use super::{
-    Activity, BATCH, Cx, Episodes, Event, FAILURE, Fact, NOTIFICATION, REFUSED_READ, REFUSED_WRITE, REQUEST,
-    SESSION_LOSS, STALE_WRITE, TURN,
+    Activity, BATCH, Cx, Episodes, Event, FAILURE, Fact, NOTIFICATION, REFUSED_READ, REFUSED_WRITE, REPEATED_TURN,
+    REQUEST, SESSION_LOSS, STALE_WRITE, TURN, is_turn,
 };
 use crate::file::FileOp;
 use crate::note::{AccessNote, ConnectionNote, ConnectionStatus, LockNote, LockStatus};
@@ -169,7 +169,11 @@ impl Episodes {
         let waiters = waiters.fold(0, |bits, other| bits | 1 << other.client);
         let is_node_gone = self.queues.find(&lock.node).is_none();
         self.add_fact(event, episode, Fact::Granted { rival, is_node_gone, waiters });
-        event.log.feature(event.id);
+        let follows_own_turn =
+            self.last_turn.replace((episode, node)).is_some_and(|(last, client)| (last + 1, client) == (episode, node));
+        if follows_own_turn && waiters == 0 && rival.is_none() && !is_node_gone {
+            event.log.episode_mut(episode).kind = &REPEATED_TURN;
+        }
     }
 
     pub(super) fn on_access(&mut self, event: &mut Event<'_, '_>, access: &AccessNote) {
@@ -196,7 +200,7 @@ impl Episodes {
             self.client(node).episode = Some(self.begin(event, kind));
         }
         let episode = self.tell(event, Activity::Locking(node), Fact::Accessed { is_late, loses_increment });
-        if self.facts(episode).len() < FEATURED_FACTS_MAX || *event.log.episode(episode).kind == TURN {
+        if self.facts(episode).len() < FEATURED_FACTS_MAX || is_turn(event.log.episode(episode).kind) {
             self.feature_input(event, episode);
         }
     }

@@ -2,7 +2,7 @@
 
 use super::clauses::Clauses;
 use super::wording::{Facts, LISTED_MAX, add_losses, counter_at, list_values, lock_name, name_at, note_at};
-use super::{Cx, Episodes, Fact, REQUEST, Standing, TURN};
+use super::{Cx, Episodes, Fact, REQUEST, Standing, is_turn};
 use crate::note::LockStatus;
 use crate::setup::{DEFAULT_LOCK_PATH, LockMode};
 use crate::{Message, Note, ToClient, ToServer, Zab};
@@ -15,14 +15,14 @@ use std::collections::BTreeSet;
 pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count: usize, facts: &Facts) -> Wording {
     let count_of = |test: &dyn Fn(RecordId, Fact) -> bool| facts.iter().filter(|(id, fact)| test(*id, *fact)).count();
     let count = match kind {
-        _ if *kind == TURN => count_of(&|_, fact| matches!(fact, Fact::Granted { .. })),
+        _ if is_turn(kind) => count_of(&|_, fact| matches!(fact, Fact::Granted { .. })),
         _ if *kind == REQUEST => count_of(&|_, fact| fact == Fact::Requested),
         _ => episode_count,
     };
     let more = count_in_words(count, "", &format!("more {}", kind.plural));
     let actors = facts.iter().filter_map(|&(id, fact)| match (fact, note_at(cx, id)) {
         (Fact::Granted { .. }, _) => Some(name_at(cx, id)),
-        _ if *kind == TURN => None,
+        _ if is_turn(kind) => None,
         (Fact::Expired { client, .. } | Fact::Queued { client, .. }, _) => Some(cx.ctx.name(client)),
         (_, Some(Note::Accessed(access))) => Some(cx.ctx.name(access.client)),
         (Fact::MessageLost | Fact::Stalled(_) | Fact::NodeDeleted { .. } | Fact::NodeStays(_), _) => None,
@@ -30,8 +30,8 @@ pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count
     });
     let (actors, mut clauses) = (actors.collect::<BTreeSet<_>>(), Clauses::default());
     let values: Vec<u64> = facts.iter().filter_map(|(id, _)| counter_at(cx, *id)).collect();
-    if *kind == TURN || *kind == REQUEST {
-        let verb = if *kind == TURN { "takes" } else { "makes" };
+    if is_turn(kind) || *kind == REQUEST {
+        let verb = if is_turn(kind) { "takes" } else { "makes" };
         actors.iter().for_each(|actor| clauses.add(actor, format!("{verb} {more}")));
     } else {
         let actors = if actors.is_empty() { String::new() } else { format!(" ({})", join_with_and(&actors)) };

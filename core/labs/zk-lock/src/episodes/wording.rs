@@ -1,7 +1,7 @@
 //! The sentences and the heading of one episode.
 
 use super::clauses::Clauses;
-use super::{BATCH, Cx, Fact, Obstacle, REQUEST, TURN};
+use super::{BATCH, Cx, Fact, Obstacle, REQUEST, is_turn};
 use crate::file::FileOp;
 use crate::note::{AccessNote, ClientReplyNote, LockStatus};
 use crate::setup::{self, DEFAULT_LOCK_PATH, Job, LockMode};
@@ -365,7 +365,7 @@ pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) 
 }
 
 fn heading(cx: &Cx<'_>, kind: &EpisodeKind, facts: &Facts) -> Option<String> {
-    if *kind == TURN {
+    if is_turn(kind) {
         let mut grants = facts.iter().filter(|(_, fact)| matches!(fact, Fact::Granted { .. }));
         let holder = name_at(cx, grants.next()?.0);
         return Some(if grants.next().is_some() { "Shared turn".into() } else { format!("{holder}'s turn") });
