@@ -2,9 +2,11 @@
 //!
 //! `RECORDS` is the maximum length, ten million by default. Each run gets its own OS process, because a process's
 //! memory does not shrink again. Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
+//! With `-- steps`, it compares finding the steps of 100,000 records with simulating them.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::engine::Run;
+use lightcone_core::engine::story::Story;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use std::process::Command;
@@ -104,11 +106,29 @@ fn measure(case: &BenchCase, records: u32) {
     std::mem::forget(run);
 }
 
+/// Prints how long the steps of a run take, relative to simulating it. Of several rounds, the fastest counts.
+fn measure_steps(case: &BenchCase, records: u32) {
+    let (mut simulation_s, mut story_s, mut step_count) = (f64::MAX, f64::MAX, 0);
+    for _ in 0..5 {
+        let mut run = Run::new(endless_scenario(case));
+        let start = Instant::now();
+        run.seek(records);
+        simulation_s = simulation_s.min(start.elapsed().as_secs_f64());
+        let start = Instant::now();
+        step_count = Story::of(&run).steps.len();
+        story_s = story_s.min(start.elapsed().as_secs_f64());
+    }
+    println!("{:<18} {step_count:>4} steps in {:.2} times the simulation (below 1)", case.lab, story_s / simulation_s);
+}
+
 fn main() {
     let args: Vec<String> = std::env::args().skip(1).filter(|a| a != "--bench").collect();
     if let [lab, records] = &args[..] {
         let case = CASES.iter().find(|case| case.lab == lab).expect("a lab");
         return measure(case, records.parse().expect("a number"));
+    }
+    if args == ["steps"] {
+        return CASES.iter().for_each(|case| measure_steps(case, 100_000));
     }
     let is_benchmark = std::env::args().any(|a| a == "--bench");
     let max_records =

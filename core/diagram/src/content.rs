@@ -112,6 +112,25 @@ impl Content {
         Some(first + step.position(|mark| mark.id == id || mark.shared.contains(&id))?)
     }
 
+    /// Whether more than `limit` pairs of arrows cross, with time to scale.
+    pub(crate) fn has_more_crossings_than(&self, trace: &Trace, limit: usize) -> bool {
+        let times = |drawn: &Transmission| [drawn.arrow.origin, drawn.arrow.end].map(|id| trace.record(id).at_us);
+        let lane_at = |drawn: &Transmission, us: u64| {
+            let ([from_us, to_us], [from, to]) = (times(drawn), drawn.lanes.map(|lane| lane as f64));
+            from + (to - from) * (us - from_us) as f64 / (to_us - from_us) as f64
+        };
+        let pairs = self.arrows.iter().enumerate().flat_map(|(i, later)| {
+            let overlapping =
+                self.arrows[..i].iter().rev().take_while(move |earlier| times(earlier)[1] > times(later)[0]);
+            overlapping.map(move |earlier| (earlier, later))
+        });
+        let cross = |&(earlier, later): &(&Transmission, &Transmission)| {
+            let shared = [times(earlier)[0].max(times(later)[0]), times(earlier)[1]];
+            shared.map(|us| lane_at(earlier, us) - lane_at(later, us)).iter().product::<f64>() < 0.0
+        };
+        pairs.filter(cross).nth(limit).is_some()
+    }
+
     /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note needs to name it.
     pub(crate) fn hides(
         &self,
@@ -170,6 +189,13 @@ impl Selector<'_> {
     }
 
     fn continues_step(&self, first: RecordId, id: RecordId) -> bool {
+        // A request that has waited for its turn gets a mark of its own when it is served.
+        if self.plan.is_some_and(|plan| {
+            plan.starts_section(id)
+                && plan.story.log.owner(id).is_some_and(|episode| plan.story.log.episode(episode).request.is_some())
+        }) {
+            return false;
+        }
         let (first, record) = (self.trace.record(first), self.trace.record(id));
         let is_own = record.node == first.node && !starts_step(record.kind);
         first.node != NO_NODE

@@ -93,10 +93,22 @@ impl PartialEq for OverviewPlan {
 /// What the records of an episode add up to.
 #[derive(Clone, Default)]
 struct Traffic {
-    members: Vec<NodeId>,
+    /// The sender and the receiver of each message that has arrived.
+    links: Vec<[NodeId; 2]>,
     featured_arrows: usize,
     /// The colour of the first featured arrow.
     hue: Option<Hue>,
+}
+
+impl Traffic {
+    /// A process and all that messages link it to. Those beyond a partition may be in the same episode, but took no part.
+    fn connected_to(&self, node: NodeId) -> Vec<NodeId> {
+        let mut members = vec![node];
+        while let Some(link) = self.links.iter().find(|[from, to]| members.contains(from) != members.contains(to)) {
+            members.push(link[usize::from(members.contains(&link[0]))]);
+        }
+        members
+    }
 }
 
 impl OverviewPlan {
@@ -162,11 +174,8 @@ impl OverviewPlan {
             let traffic = &mut all[episode as usize];
             // A process that hears of a round only after a later repair was not there at the time of its bar.
             let is_in_time = last_change <= log.episode(episode).deciding;
-            if is_in_time
-                && matches!(record.kind, RecordKind::Send | RecordKind::Receive)
-                && !traffic.members.contains(&record.node)
-            {
-                traffic.members.push(record.node);
+            if is_in_time && record.kind == RecordKind::Receive {
+                traffic.links.push([run.trace().message(record.message).from, record.node]);
             }
             if record.kind == RecordKind::Receive && self.prominence(run, id) == Prominence::Featured {
                 traffic.featured_arrows += 1;
@@ -177,11 +186,11 @@ impl OverviewPlan {
     }
 
     fn add_bars(&mut self, run: &Run, index: &DiagramIndex) {
-        let mut traffic = self.traffic(run, index);
+        let traffic = self.traffic(run, index);
         for (step, section) in self.story.steps.iter().zip(&self.sections) {
             for &id in &step.episodes {
                 let episode = self.story.log.episode(id);
-                let Some(bar) = bar_for(run, episode, std::mem::take(&mut traffic[id as usize]), section.detail) else {
+                let Some(bar) = bar_for(run, episode, &traffic[id as usize], section.detail) else {
                     continue;
                 };
                 self.records.push(episode.deciding);
@@ -244,6 +253,10 @@ impl OverviewPlan {
         Some(log.episode(log.owner(id)?).deciding).filter(|deciding| self.bars.contains_key(deciding))
     }
 
+    pub(crate) fn starts_section(&self, id: RecordId) -> bool {
+        self.sections.binary_search_by_key(&id, |section| section.first).is_ok()
+    }
+
     pub(crate) fn shows(&self, id: RecordId) -> bool {
         self.records.binary_search(&id).is_ok()
     }
@@ -279,7 +292,7 @@ fn has_outline(story: &Story, step: &StoryStep) -> bool {
         || (step.first..=step.end).any(is_featured)
 }
 
-fn bar_for(run: &Run, episode: &Episode, mut traffic: Traffic, detail: StepDetail) -> Option<Bar> {
+fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) -> Option<Bar> {
     let node = Some(run.trace().record(episode.deciding).node).filter(|node| *node != NO_NODE)?;
     let is_fault = *episode.kind == EpisodeKind::ACTION && episode.deciding == episode.first;
     let hue = match detail {
@@ -287,16 +300,13 @@ fn bar_for(run: &Run, episode: &Episode, mut traffic: Traffic, detail: StepDetai
         StepDetail::Outline => episode.round,
         StepDetail::Bars => episode.round.or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
         StepDetail::Arrows | StepDetail::Folded => None,
-    };
+    }?;
+    let mut members = traffic.connected_to(node);
     if detail == StepDetail::Outline && traffic.featured_arrows > 0 {
         // The arrows already show the client's part.
-        traffic.members.retain(|&member| run.role(member) == run.role(node));
+        members.retain(|&member| run.role(member) == run.role(node));
     }
-    Some(Bar {
-        hue: hue?,
-        members: traffic.members,
-        caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular),
-    })
+    Some(Bar { hue, members, caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular) })
 }
 
 /// A time or a range, to two or three digits.

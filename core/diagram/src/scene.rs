@@ -333,6 +333,11 @@ impl Scene {
 
     /// The lane nearest to a point.
     pub fn nearest_lane(&self, p: Point) -> Option<NodeId> {
+        // The outer tracks of a lane may be nearer to the middle of the next one.
+        let beside = |name: &NameHitbox| self.along((self.along((name.rect.x, name.rect.y)).0, self.along(p).1));
+        if let Some(name) = self.names.iter().find(|name| name.rect.contains(beside(name))) {
+            return Some(name.node);
+        }
         let distance = |at: &f32| (at - self.along(p).1).abs();
         let (lane, _) = self.lanes.iter().enumerate().min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
         Some(lane as NodeId)

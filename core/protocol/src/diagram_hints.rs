@@ -49,6 +49,8 @@ pub enum TrackHint {
     Band(TrackOwner, Rc<str>, Option<BandHint>),
     /// This record's mark lies on a subject's track. Records without a subject take one from their process's step.
     Subject(Rc<str>),
+    /// The run has too many subjects for tracks, so all lanes show their own bands after all.
+    Withdraw,
 }
 
 dyn_clone::clone_trait_object!(<P> DiagramHints<P> where P: Protocol);

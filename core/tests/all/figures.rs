@@ -84,7 +84,7 @@ fn most_messages_in_a_figure_are_labelled() {
             let (run, index) = run_with_index(&builtin.json());
             let view = figure_view(&run, &index, Axis::Story, FigurePreset::Page, None);
             let (labelled, all) = lay_out(&run, &index, &view, &run.frame()).named;
-            assert!(labelled * 2 >= all, "{}/{}: {labelled} of {all}", lab.spec().id, builtin.id);
+            assert!(labelled >= all / 2, "{}/{}: {labelled} of {all}", lab.spec().id, builtin.id);
             if labelled * 100 < all * LABELLED_PERCENT_MIN {
                 poor.push(format!("{}/{}: {labelled} of {all}", lab.spec().id, builtin.id));
             }

@@ -48,9 +48,9 @@ fn outline_points(item: &SceneItem) -> Vec<Point> {
         (0..24).map(|i| (at.0 + r * turn(i).0, at.1 + r * turn(i).1)).chain([at]).collect()
     };
     match &item.shape {
-        // Bands, chips and numbered discs have their text inside, and an invisible mark covers nothing.
+        // Bands, partitions, chips and numbered discs have their text inside, and an invisible mark covers nothing.
         _ if item.alpha == 0.0 => Vec::new(),
-        Shape::Polygon(points) if points.len() > 4 => Vec::new(),
+        Shape::Polygon(points) if points.len() > 4 || item.part.is_none() => Vec::new(),
         Shape::Polygon(points) | Shape::Outline { points, .. } => {
             let next = points.iter().cycle().skip(1);
             points.iter().zip(next).flat_map(|(a, b)| points_on_segment(*a, *b)).collect()

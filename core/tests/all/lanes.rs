@@ -6,6 +6,7 @@ use lightcone_core::diagram::{CutLine, DiagramIndex, DiagramView, Orientation, l
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;
 use lightcone_core::trace::NodeId;
+use lightcone_core::trace::hints::Hue;
 
 const PARTITION_SCENARIO: &str = r#"{"format":"lightcone/1","lab":"vector-clocks","network":{"delay_ms":10},"until_ms":100,
     "acts":[{"at_ms":5,"act":{"request":{"node":"P1","op":"send","args":{"to":"P2"}}}},
@@ -48,14 +49,15 @@ fn events_arrows_and_names_go_with_their_lanes() {
 }
 
 #[test]
-fn partition_hatching_and_cut_lines_follow_the_lane_order() {
+fn the_smaller_side_of_a_partition_and_cut_lines_follow_the_lane_order() {
     let run = run(labs::parse(PARTITION_SCENARIO).expect("the scenario is valid"));
-    let hatched = |scene: &Scene| {
-        let is_hatched = |shape: &Shape| matches!(shape, Shape::Hatched(_));
-        scene.items.iter().filter(|item| item.ink == ColourRole::Hatch && is_hatched(&item.shape)).count()
-    };
-    assert_eq!(hatched(&scene_with_lane_order(&run, &[], |_| {})), 1, "between P2 and P3");
-    assert_eq!(hatched(&scene_with_lane_order(&run, &[0, 2, 1], |_| {})), 2, "on both sides of P3");
+    for order in [&[][..], &[0, 2, 1], &[2, 0, 1]] {
+        let scene = scene_with_lane_order(&run, order, |_| {});
+        let tint = scene.items.iter().find(|item| item.ink == ColourRole::tint(Hue::Purple)).expect("an enclosure");
+        let area = tint.shape.painted_bounds();
+        let is_enclosed: Vec<bool> = scene.lanes.iter().map(|&y| area.contains((area.x, y))).collect();
+        assert_eq!(is_enclosed, [false, false, true], "{order:?}");
+    }
     let handles = vec![(20_000.0, 0); 3];
     let cut = scene_with_lane_order(&run, &[2, 0, 1], |view| {
         view.cut = Some(CutLine { handles, chosen: None, backwards: Vec::new() });

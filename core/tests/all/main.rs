@@ -1,6 +1,5 @@
 //! Tests that involve several crates. They are one program, because linking one per file takes minutes.
 
-mod automatic_steps;
 mod causal_kv;
 mod causal_multicast;
 mod causality;
@@ -26,6 +25,7 @@ mod mark_positions;
 mod mesi;
 mod message_labels;
 mod metrics;
+mod overview;
 mod parser;
 mod payloads;
 mod queue;

@@ -122,7 +122,7 @@ fn find_mark_overlaps(run: &Run, scene: &Scene) -> Vec<String> {
     for (i, (own, _, a)) in positions.iter().enumerate() {
         let (at, lane) = (scene.along(a.at), scene.lanes[usize::from(own.0)]);
         let nearest = scene.lanes.iter().map(|other| (other - at.1).abs()).fold(f32::MAX, f32::min);
-        if (lane - at.1).abs() > nearest + ROUNDING {
+        if (lane - at.1).abs() > nearest + ROUNDING && scene.nearest_lane(a.at) != Some(own.0) {
             errors.push(format!("the mark of event {} is nearer to another lane", a.id));
         }
         if own.1 {

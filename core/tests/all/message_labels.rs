@@ -26,9 +26,11 @@ fn the_marks_of_a_lane_are_12_px_apart() {
         let scene = lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame());
         let mut last_by_lane = BTreeMap::new();
         for event in scene.events.iter().filter(|event| !event.folded) {
-            let Some(lane) = scene.lanes.get(usize::from(run.trace().record(event.id).node)) else { continue };
+            if usize::from(run.trace().record(event.id).node) >= scene.lanes.len() {
+                continue;
+            }
             let (x, _) = scene.position_of(event.id).expect("it is drawn");
-            let distance = last_by_lane.insert(lane.to_bits(), x).map_or(f32::MAX, |last| x - last);
+            let distance = last_by_lane.insert(event.at.1.to_bits(), x).map_or(f32::MAX, |last| x - last);
             assert!(distance >= 11.9, "{name}: event {} is {distance} px after the one before it", event.id);
         }
     });

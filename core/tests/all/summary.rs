@@ -32,7 +32,9 @@ fn assert_truthful(name: &str, run: &Run, scene: &Scene) -> usize {
         assert!(arrow.from.0 <= arrow.to.0, "{name}: {arrow:?} points backwards");
         if scene.rows.is_empty() && arrow.end.is_some_and(|end| trace.record(end).kind == RecordKind::Receive) {
             for (node, y) in [(message.from, arrow.from.1), (message.to, arrow.to.1)] {
-                assert!((scene.lanes[usize::from(node)] - y).abs() <= 13.0, "{name}: {arrow:?} misses its lane");
+                let nearest = scene.nearest_lane((0.0, y)).expect("a lane");
+                let [own, hit] = [node, nearest].map(|node| scene.lanes[usize::from(node)]);
+                assert_eq!(own, hit, "{name}: {arrow:?} misses its lane");
             }
         }
     }

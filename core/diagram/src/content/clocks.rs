@@ -57,7 +57,7 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
         && view.width >= LARGE_VIEW_PX.0
         && (view.footer || view.height >= LARGE_VIEW_PX.1);
     let size = if is_featured && has_room { LARGE_SIZES[usize::from(fits_largest)] } else { PLAIN_SIZE };
-    for mark in marks {
+    for mark in marks.iter_mut().filter(|mark| mark.bar.is_none()) {
         let record = run.trace().record(mark.id);
         // Deliveries and replies do not tick, but they may change the protocol's own clock.
         let changes_own = |id: &RecordId| {

@@ -12,7 +12,7 @@ use std::rc::Rc;
 /// Later subjects all count as one, which has no band.
 const SUBJECTS_MAX: usize = 64;
 /// The rows that all lanes with tracks share, and the limits for one lane.
-const ROWS_MAX: usize = 16;
+const ROWS_MAX: usize = 12;
 const LANE_ROWS: (usize, usize) = (2, 4);
 /// Tracks with this many changes all matter equally, so that they keep their rows while a long run plays.
 const BUSY_CHANGES: usize = 8;
@@ -80,6 +80,7 @@ impl TrackTable {
                 self.record_subjects.resize(id as usize + 1, None);
                 self.record_subjects[id as usize] = Some(self.intern(subject));
             }
+            TrackHint::Withdraw => self.tracks.clear(),
             _ => {}
         }
     }

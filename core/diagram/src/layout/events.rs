@@ -172,9 +172,16 @@ impl RowLayout<'_> {
                 let _ = self.painter.write_beside(spot.at, note, style, NOTE_COST_MAX)
                     || w > 90.0 && self.painter.write_beside(spot.at, &shorten(note, 12), style, NOTE_COST_MAX);
             }
-            let is_open =
-                self.view.overview().and_then(|plan| plan.section_of(mark.id)).is_some_and(|section| section.is_open);
-            if let Some(callout) = mark.callout.as_ref().filter(|_| (is_open || !has_steps) && !written.contains(&i)) {
+            // In a closed step, only a mark without an arrow needs its callout.
+            let is_lone =
+                matches!(mark.kind, RecordKind::Local | RecordKind::Timeout) && self.trace.record(mark.id).code == 0;
+            let is_wanted = self
+                .view
+                .overview()
+                .and_then(|plan| plan.section_of(mark.id))
+                .is_some_and(|section| section.is_open || is_lone);
+            if let Some(callout) = mark.callout.as_ref().filter(|_| (is_wanted || !has_steps) && !written.contains(&i))
+            {
                 let style = TextStyle { alpha: spot.alpha, ..TextStyle::bold(SMALL_FONT, ColourRole::Text) };
                 self.painter.write_beside(spot.at, callout, style, CALLOUT_COST_MAX);
             }

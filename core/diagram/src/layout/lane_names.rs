@@ -105,7 +105,8 @@ impl RowLayout<'_> {
             };
             self.painter.add_unclipped(Shape::Path { points, width: 1.6 }, ColourRole::Text, 1.0);
         }
-        let rect = Rect { x: 0.0, y: y - breadth / 2.0, w: self.plot.x - 4.0, h: breadth };
+        let rect = Rect { x: 0.0, y: y - breadth / 2.0, w: self.plot.x - 4.0, h: breadth }
+            .padded(0.0, y - self.lane_y(number));
         self.painter.scene.names.push(NameHitbox {
             node: lane.node,
             rect,

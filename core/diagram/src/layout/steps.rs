@@ -24,9 +24,7 @@ struct PlacedNumber {
 
 impl RowLayout<'_> {
     fn starts_section(&self, id: RecordId) -> bool {
-        self.view
-            .overview()
-            .is_some_and(|plan| plan.sections.binary_search_by_key(&id, |section| section.first).is_ok())
+        self.view.overview().is_some_and(|plan| plan.starts_section(id))
     }
 
     /// Keeps words off the lines that steps without a mark will get.

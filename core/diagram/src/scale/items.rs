@@ -182,7 +182,7 @@ impl Collector<'_> {
             }
             let keeps_instants = row.track.is_some() && is_letter(start);
             let lasts = next.is_none_or(|next| {
-                keeps_instants && time(start) > 0 || time(next) > time(start) && !self.is_within_bar(start, next)
+                keeps_instants && time(start) > 0 || time(next) > time(start) && !self.is_transient(start, next)
             });
             let band = start.band.as_deref().filter(|_| lasts);
             let word = band.and_then(|band| self.tight_wording(band));
@@ -214,9 +214,12 @@ impl Collector<'_> {
         shortest_word.or(band.wordings.get(band.wordings.len() / 2))
     }
 
-    /// Whether a band begins and ends in one closed round, as that of a candidate does.
-    fn is_within_bar(&self, start: &BandStart, next: &BandStart) -> bool {
+    /// Whether a band begins and ends in one closed round, as that of a candidate does, or before the story.
+    fn is_transient(&self, start: &BandStart, next: &BandStart) -> bool {
         let Some(plan) = self.view.overview() else { return false };
+        if plan.story.step_at(next.record).is_none() {
+            return true;
+        }
         let log = &plan.story.log;
         let is_cause = log.owner(next.record).is_some_and(|episode| log.episode(episode).first == start.record);
         let bar = plan.bar_of(next.record).filter(|bar| is_cause || plan.bar_of(start.record) == Some(*bar));

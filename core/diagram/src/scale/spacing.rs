@@ -423,7 +423,10 @@ impl PassState<'_> {
             }
         }
         if let Some([top, bottom]) = item.bar {
-            least = self.lanes[top..=bottom].iter().map(|lane| lane.edge + item.half_width).fold(least, f32::max);
+            least = self.lanes[top..=bottom]
+                .iter()
+                .map(|lane| lane.edge.max(lane.clock_edges[1]) + item.half_width)
+                .fold(least, f32::max);
         }
         let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else { return least };
         if item.band.is_some() {
@@ -452,7 +455,10 @@ impl PassState<'_> {
         }
         if let Some([top, bottom]) = item.bar {
             self.gap_edges[top..bottom].iter_mut().for_each(|edge| *edge = edge.max(px + item.half_width));
-            self.lanes[top..=bottom].iter_mut().for_each(|lane| lane.add_mark(px, item.half_width));
+            for lane in &mut self.lanes[top..=bottom] {
+                lane.add_mark(px, item.half_width);
+                lane.clock_edges = [lane.edge; 2];
+            }
         }
         let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else { return };
         if let Some(band) = item.band {

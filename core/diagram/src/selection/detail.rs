@@ -1,6 +1,7 @@
 //! The choice between a summary and an overview, and what both the screen and figures do to make an overview.
 
 use super::KeyEvent;
+use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::overview::{Compression, OverviewPlan};
 use crate::{AxisScale, DiagramIndex, DiagramView};
@@ -9,6 +10,9 @@ use lightcone_engine::story::Story;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::rc::Rc;
+
+/// The most crossings of arrows in a clear picture: where some of them are only repetition, and otherwise.
+const CROSSINGS_MAX: [usize; 2] = [30, 70];
 
 /// How much a view that hides bookkeeping shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -57,8 +61,29 @@ impl DetailChooser<'_> {
             DetailLevel::Automatic if hints.groups_need_overview && self.groups_to_expand(view).is_empty() => {
                 DetailLevel::Overview
             }
+            DetailLevel::Automatic if !view.excerpt.is_authored(self.run) && self.has_delayed_column() => {
+                DetailLevel::Overview
+            }
             level => level,
         }
+    }
+
+    /// Whether a summary would have a step's column at its request, although it is served only later.
+    fn has_delayed_column(&self) -> bool {
+        let mut delayed = self
+            .story
+            .log
+            .episodes()
+            .iter()
+            .filter_map(|episode| episode.request.filter(|request| *request < episode.first));
+        delayed.any(|request| self.index.hints.record(request).is_some_and(|hints| hints.column.is_some()))
+    }
+
+    /// Whether arrows are hard to follow even if they have room. An author may want a round in which all talk to all.
+    pub(super) fn is_tangled(&self, view: &DiagramView, content: &Content) -> bool {
+        let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
+        (self.has_repetition() || !view.excerpt.is_authored(self.run))
+            && content.has_more_crossings_than(self.run.trace(), limit)
     }
 
     fn has_repetition(&self) -> bool {

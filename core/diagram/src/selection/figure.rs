@@ -201,7 +201,10 @@ pub fn fit_story_figure(
         planner.records = RangeFinder::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
     }
     planner.hide_idle_lanes();
-    if planner.level == DetailLevel::Overview || planner.level == DetailLevel::Automatic && !planner.fits() {
+    if planner.level == DetailLevel::Overview
+        || planner.level == DetailLevel::Automatic
+            && (!planner.fits() || chooser.is_tangled(&planner.view, &planner.content()))
+    {
         (planner.view, planner.records, planner.level) = (whole, records, DetailLevel::Overview);
         planner.hide_idle_lanes();
         planner.choose_overview(&chooser);
@@ -352,7 +355,9 @@ impl Planner<'_> {
         let base = self.view.clone();
         if chooser.may_only_fold(&base) {
             self.view = chooser.overview(&base, Compression::Folds);
-            if self.first_fitting(&self.canvases()).is_some_and(|canvas| canvas.rows == 1) {
+            if self.first_fitting(&self.canvases()).is_some_and(|canvas| canvas.rows == 1)
+                && !chooser.is_tangled(&self.view, &self.content())
+            {
                 return;
             }
         }

@@ -88,15 +88,17 @@ struct Candidate {
     view: DiagramView,
     spacing: Spacing,
     axis_px: f32,
+    is_tangled: bool,
 }
 
 impl Candidate {
-    fn new(&DetailChooser { run, index, .. }: &DetailChooser<'_>, view: DiagramView) -> Candidate {
+    fn new(chooser: &DetailChooser<'_>, view: DiagramView) -> Candidate {
+        let (run, index) = (chooser.run, chooser.index);
         let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
         let axis_px = axis_length(&content.lanes, &view);
         let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
         spacing.set_rows(axis_px, false);
-        Candidate { view, spacing, axis_px }
+        Candidate { is_tangled: chooser.is_tangled(&view, &content), view, spacing, axis_px }
     }
 
     fn fits(&self, label_room: LabelRoom) -> bool {
@@ -105,7 +107,8 @@ impl Candidate {
 
     fn is_clear_summary(&self) -> bool {
         let length = self.axis_px.max(LAPTOP_AXIS_PX);
-        self.spacing.length_min(LabelRoom::Tight) <= length
+        !self.is_tangled
+            && self.spacing.length_min(LabelRoom::Tight) <= length
             && self.spacing.length_min(LabelRoom::Readable) <= SUMMARY_CROWDING_MAX * length
     }
 
@@ -132,8 +135,10 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
         (Compression::Bars, LabelRoom::Bare),
     ];
     let mut attempts = attempts.into_iter().skip(usize::from(!chooser.may_only_fold(view)));
-    let fitting =
-        attempts.find_map(|(compression, room)| Some(candidate(compression)).filter(|tried| tried.fits(room)));
+    let fitting = attempts.find_map(|(compression, room)| {
+        Some(candidate(compression))
+            .filter(|tried| tried.fits(room) && !(compression == Compression::Folds && tried.is_tangled))
+    });
     fitting.unwrap_or_else(|| candidate(Compression::Outlines))
 }
 

@@ -6,6 +6,7 @@ use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
 /// After this many requests without another action between them, a user's requests are folded like generated load.
 const REQUESTS_TOLD_SINGLY: usize = 24;
+const BURST_TOLD_SINGLY: usize = 2;
 const LOAD_TOLD_SINGLY: usize = 3;
 /// A repetition of at least this many episodes has its last one told singly, to show how it ends.
 const REPETITION_WITH_ENDING_MIN: usize = 5;
@@ -46,6 +47,7 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
         counts: Vec::new(),
         request_count: 0,
         load_count: 0,
+        burst_count: 0,
     };
     for (_, episode) in order {
         grouper.add(episode);
@@ -82,6 +84,8 @@ struct Grouper<'a> {
     request_count: usize,
     /// The requests that a load has generated.
     load_count: usize,
+    /// The episodes in a row that have begun before the previous one ended.
+    burst_count: usize,
 }
 
 impl Grouper<'_> {
@@ -90,7 +94,10 @@ impl Grouper<'_> {
         let is_users_request = self.is_users_request(episode);
         let is_intervention = self.is_intervention(episode);
         self.request_count = if is_intervention { 0 } else { self.request_count + usize::from(is_users_request) };
-        let is_action = is_intervention || is_users_request && self.request_count <= REQUESTS_TOLD_SINGLY;
+        self.burst_count = if self.continues_burst(episode) { self.burst_count + 1 } else { 0 };
+        let is_in_burst = self.burst_count >= BURST_TOLD_SINGLY;
+        let is_action =
+            is_intervention || is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
         if is_action {
             self.end_repetition();
             self.counts.clear();
@@ -100,12 +107,18 @@ impl Grouper<'_> {
         let is_repeated = *count > episode.kind.told_singly;
         let is_generated = !is_users_request && self.request_of(episode).is_some();
         self.load_count += usize::from(is_generated);
-        let is_repeated = !is_action && (is_repeated || self.is_part_of_load(episode, is_generated));
+        let is_repeated = !is_action && (is_repeated || is_in_burst || self.is_part_of_load(episode, is_generated));
         let continues = self.groups.last().is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
         match self.groups.last_mut() {
             Some(group) if continues => group.episodes.push(id),
             _ => self.groups.push(StepGroup { episodes: vec![id], is_folded: is_repeated }),
         }
+    }
+
+    fn continues_burst(&self, episode: &Episode) -> bool {
+        let previous = self.groups.last().and_then(|group| group.episodes.last()).map(|&id| self.log.episode(id));
+        episode.kind.folds_bursts
+            && previous.is_some_and(|previous| previous.kind == episode.kind && previous.end > episode.first)
     }
 
     /// Once a load has shown what its requests do, only exceptional episodes interrupt it.

@@ -149,7 +149,12 @@ impl DiagramHints<Mesi> for Hints {
         match cx.note() {
             Some(Note::Changed(change)) => self.on_change(cx, change, hints),
             Some(Note::Served(access)) if cx.record.kind == RecordKind::Reply => {
-                let is_immediate = cx.history.trace.record(cx.record.cause).at_us == cx.record.at_us;
+                // A hit that has waited behind another access is served right after that one's reply.
+                let trace = cx.history.trace;
+                let mut instant =
+                    (0..cx.id).rev().map(|id| trace.record(id)).take_while(|other| other.at_us == cx.record.at_us);
+                let is_immediate = instant
+                    .any(|other| other.node == node && matches!(other.kind, RecordKind::Request | RecordKind::Reply));
                 if access.coherence_miss.as_ref().is_some_and(|miss| miss.is_false_sharing()) {
                     hints.push(Hint::Note("false sharing".into()));
                 } else if access.hit && is_immediate {

@@ -4,8 +4,10 @@ use super::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
 use super::stored_message::{Id, MessagePhase, StoredMessage};
 use super::{BrokerReply, ClientRequest, Ctx, Message, Note, Queue, labels};
 use lightcone_base::format::capitalised;
+use lightcone_base::format::pluralize;
 use lightcone_base::json::millis_text;
 use lightcone_lab_common::labels::{short_name, shorten};
+use lightcone_protocol::episodes::join_with_and;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
@@ -14,6 +16,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 type Cx<'a> = HintContext<'a, Queue>;
+
+/// With more queues, a broker has one band, which names up to the second number of them.
+const TRACKED_QUEUES_MAX: usize = 3;
+const NAMED_QUEUES_MAX: usize = 6;
 
 #[derive(Clone, Default)]
 pub(super) struct Hints {
@@ -234,6 +240,20 @@ impl Hints {
         true
     }
 
+    /// A broker's band where it has no tracks: what it owns, once there are several queues.
+    fn lane_band(&self, cx: &Cx<'_>) -> Option<BandHint> {
+        let lane = self.brokers.get(&cx.record.node).filter(|_| cx.record.kind != RecordKind::Crash)?;
+        if self.owners.len() < 2 || lane.status.is_some() {
+            return self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue));
+        }
+        let owned = || lane.tracks.iter().filter(|(_, track)| track.is_owner).map(|(queue, _)| queue);
+        let count = Some(owned().count()).filter(|count| *count > 0)?;
+        let names = (count <= NAMED_QUEUES_MAX)
+            .then(|| format!("Owns {}", join_with_and(owned().map(|queue| short_name(queue)))));
+        let counted = [format!("Owns {}", pluralize(count as u64, "queue", "queues")), "Owner".into()];
+        Some(BandHint { wordings: names.into_iter().chain(counted).collect(), hue: Hue::Teal, ..BandHint::default() })
+    }
+
     fn track_band(&self, cx: &Cx<'_>, queue: &str) -> Option<BandHint> {
         let lane = self.brokers.get(&cx.record.node).filter(|_| cx.record.kind != RecordKind::Crash)?;
         let Some(track) = lane.tracks.get(queue).filter(|_| lane.status.is_none()) else { return lane.status.clone() };
@@ -330,7 +350,7 @@ impl DiagramHints<Queue> for Hints {
         if has_tracks(cx) {
             let may_change = cx.changes_band || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
             if may_change && self.update_status(cx) || !self.changed_queues.is_empty() {
-                hints.push(Hint::Band(node, self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue))));
+                hints.push(Hint::Band(node, self.lane_band(cx)));
             }
         } else if cx.changes_band {
             hints.push(Hint::Band(node, self.band(cx, cx.band)));
@@ -341,6 +361,9 @@ impl DiagramHints<Queue> for Hints {
         let (node, owner) = (cx.record.node, TrackOwner::Process(cx.record.node));
         if !has_tracks(cx) {
             return;
+        }
+        if self.owners.len() > TRACKED_QUEUES_MAX {
+            return hints.push(TrackHint::Withdraw);
         }
         let lane = self.brokers.entry(node).or_default();
         let initial =

@@ -21,6 +21,8 @@ pub struct EpisodeKind {
     pub is_headline: bool,
     /// Whether it needs a lane for each member of the lab's group, as a change of leader does.
     pub expands_group: bool,
+    /// Whether even a user's requests are folded while they overlap, because they do not affect each other.
+    pub folds_bursts: bool,
 }
 
 impl EpisodeKind {
@@ -30,11 +32,15 @@ impl EpisodeKind {
     pub const OTHER_REQUEST: EpisodeKind = EpisodeKind::new("other request", "other requests");
 
     pub const fn new(singular: &'static str, plural: &'static str) -> EpisodeKind {
-        EpisodeKind { singular, plural, told_singly: 3, is_headline: false, expands_group: false }
+        EpisodeKind { singular, plural, told_singly: 3, is_headline: false, expands_group: false, folds_bursts: false }
     }
 
     pub const fn folded_after(self, told_singly: usize) -> EpisodeKind {
         EpisodeKind { told_singly, ..self }
+    }
+
+    pub const fn folding_bursts(self) -> EpisodeKind {
+        EpisodeKind { folds_bursts: true, ..self }
     }
 
     pub const fn headline(self) -> EpisodeKind {

@@ -114,7 +114,8 @@ fn every_waiting_panel_item_has_an_explanation() {
         let len = run.trace().len();
         for end in (run.names().len() as u32..=len).step_by(len.div_ceil(SAMPLED_POSITIONS) as usize) {
             run.seek(end);
-            for (text, waits, why) in run.views().iter().flat_map(panel_items) {
+            let is_past = |panel: &&Panel| matches!(panel, Panel::Graph { says, .. } if says.starts_with("The last "));
+            for (text, waits, why) in run.views().iter().filter(|panel| !is_past(panel)).flat_map(panel_items) {
                 assert!(why.is_some() || !waits, "{name} at {end}: no question on {text}");
                 let Some(question) = why else { continue };
                 let explanation = run.explain_panel_item(question);

@@ -4,6 +4,7 @@ use crate::common::{parse_scenario, run_builtin_with_index, run_with_index, samp
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg};
 use lightcone_core::engine::Run;
+use lightcone_core::engine::story::Story;
 use lightcone_core::export::picture::{caption_words, lay_out_with_caption};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
@@ -38,7 +39,7 @@ fn the_steps_of_every_scenario_find_their_events_in_order() {
             let (run, _) = run_with_index(&builtin.json());
             let resolved = ResolvedSteps::of(&run);
             assert!(resolved.problems.is_empty(), "{name}: {:?}", resolved.problems);
-            assert!(resolved.events.len() >= 2, "{name} needs steps in its file");
+            assert!(ResolvedSteps::with_story(&run, &Story::of(&run)).events.len() >= 2, "{name} has too few steps");
             let in_order: Vec<_> = resolved.events.iter().map(|event| event.step.clone()).collect();
             assert_eq!(in_order, run.scenario().effective_steps(), "{name}");
             assert_eq!(resolved.clone().with_violation(&run), resolved, "{name} does not explain its violation");

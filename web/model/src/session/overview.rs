@@ -1,7 +1,7 @@
 //! The level of detail, and which steps of an overview are open.
 
 use super::Session;
-use lightcone_core::diagram::{AxisScale, DetailLevel};
+use lightcone_core::diagram::{Axis, AxisScale, DetailLevel};
 use lightcone_core::trace::RecordId;
 
 /// Playback opens this many earlier steps besides the current one, if their messages are still in flight.
@@ -25,16 +25,14 @@ impl Session {
     }
 
     /// The level that the user has chosen; `None` for every event.
-    pub fn chosen_detail(&self) -> Option<DetailLevel> {
+    pub(super) fn chosen_detail(&self) -> Option<DetailLevel> {
         self.is_summary().then_some(self.detail_level.level)
     }
 
-    pub(super) fn choose_detail(&mut self, level: Option<DetailLevel>) {
-        self.detail_level.shows_routine = level.is_none();
-        self.detail_level.level = level.unwrap_or_default();
-        if level == Some(DetailLevel::Overview) {
-            self.set_axis(lightcone_core::diagram::Axis::Story);
-        }
+    pub(super) fn toggle_overview(&mut self) {
+        self.detail_level.level = if self.is_overview() { DetailLevel::Summary } else { DetailLevel::Overview };
+        self.detail_level.shows_routine = false;
+        self.set_axis(Axis::Story);
     }
 
     /// Tools that work on single events need the summary.

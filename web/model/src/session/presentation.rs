@@ -131,6 +131,9 @@ mod tests {
         }
         assert_eq!(stops.len(), 3);
         s.apply_action_json(r#"{"crash":{"node":"S2"}}"#).expect("the action is valid");
-        assert!(!plan.is_up_to_date(&s) && PresentationPlan::from_session(&s).steps.events.is_empty());
+        assert!(
+            !plan.is_up_to_date(&s)
+                && PresentationPlan::from_session(&s).steps.events.iter().all(|event| event.is_automatic())
+        );
     }
 }

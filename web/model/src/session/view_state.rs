@@ -3,7 +3,7 @@
 use super::{RecordIdsCacheKey, Session, WINDOW_SPAN_MIN};
 use lightcone_core::diagram::search::{Query, Search};
 use lightcone_core::diagram::violation_summary;
-use lightcone_core::diagram::{Axis, CutLine, DetailLevel, DiagramView, IdleGap, Orientation, is_dense};
+use lightcone_core::diagram::{Axis, CutLine, DiagramView, IdleGap, Orientation, is_dense};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::causality::{self, Cut, receive_or_drop_record};
 use lightcone_core::trace::explanation::{Explanation, Question};
@@ -123,7 +123,7 @@ pub fn handle(s: &mut Session, command: ViewCommand) {
         }
         ViewCommand::RemoveCut => s.view_state.cut = None,
         ViewCommand::ToggleGap(step) if s.is_overview() => s.toggle_step(step.map(|step| step as usize)),
-        ViewCommand::SetDetail(level) => s.choose_detail(level),
+        ViewCommand::ToggleOverview => s.toggle_overview(),
         ViewCommand::ToggleGap(at) => toggle_gap(s, at),
         ViewCommand::Explain(question) => s.explain_panel_item(question),
         ViewCommand::Highlight(step) => s.highlight_violation_step(step),
@@ -356,8 +356,7 @@ pub enum ViewCommand {
     ToggleGap(Option<u64>),
     /// Switches between the summary and every event.
     ToggleRoutine,
-    /// `None` shows every event.
-    SetDetail(Option<DetailLevel>),
+    ToggleOverview,
     /// Answers a question from a lab's view, and selects the event that the answer is about.
     Explain(Question),
     /// Highlights a step of a violation, without selecting an event.

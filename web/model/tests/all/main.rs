@@ -21,6 +21,7 @@ mod load_tests;
 mod navigation;
 mod network_faults;
 mod ordering;
+mod overview;
 mod persistence;
 mod playback;
 mod playing_out;

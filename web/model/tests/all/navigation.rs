@@ -89,7 +89,7 @@ fn back_restores_the_scenario_with_its_time_and_branches_even_after_a_reload() {
             tab.reload();
         }
         tab.back();
-        assert_eq!(tab.session().title(), "The textbook example");
+        assert_eq!(tab.session().title(), "A crash");
         assert_eq!(shown_ms(&tab), 60.0);
         assert_eq!(branch_names(&tab), ["main", CRASH_BRANCH]);
         assert_eq!(current_branch(&tab), CRASH_BRANCH);

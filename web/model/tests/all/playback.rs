@@ -156,13 +156,3 @@ fn figure_8_can_be_followed_step_by_step() {
     tab.press("PageUp");
     assert_eq!(shown_ms(&tab), record_ms(&copied));
 }
-
-#[test]
-fn what_follows_an_action_gets_automatic_steps() {
-    let mut tab = Tab::at_end("raft-lock", "intro");
-    let count = step_texts(&tab).len();
-    crash(&mut tab, "S1");
-    let added = step_texts(&tab).split_off(count);
-    assert_eq!(added[0], "S1 crashes.");
-    assert_eq!(added.iter().filter(|text| text.ends_with(" becomes the leader in term 2.")).count(), 1, "{added:?}");
-}

@@ -3,7 +3,7 @@
 use crate::platform;
 use crate::ui::controls::{Dropdown, menu_choice, menu_item, segmented_buttons};
 use lightcone_core::base::format::capitalised;
-use lightcone_core::diagram::{Axis, DetailLevel, LINK_LAYER, Orientation};
+use lightcone_core::diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::NodeId;
 use lightcone_model::command::{Command, LayoutCommand, SessionCommand};
@@ -45,10 +45,8 @@ pub(super) fn view_menu(
     let axes = [(Axis::Story, "Story"), (Axis::Time, "To scale"), (Axis::Logical, "Order")];
     let orientations = [(Orientation::Right, "Right"), (Orientation::Down, "Down")];
     let on_orientation = on_command.reform(|orientation| Command::View(ViewCommand::SetOrientation(orientation)));
-    let details =
-        [(Some(DetailLevel::Overview), "Overview"), (Some(DetailLevel::Summary), "Summary"), (None, "Every event")];
-    let detail = s.chosen_detail().map(|_| if s.is_overview() { DetailLevel::Overview } else { DetailLevel::Summary });
-    let on_detail = on_command.reform(|level| Command::View(ViewCommand::SetDetail(level)));
+    let on_detail = on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine));
+    let on_overview = on_command.reform(|_| Command::View(ViewCommand::ToggleOverview));
     // The link layer is hidden by default, so it does not count.
     let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden_kinds().contains(kind);
     let text = match s.index().kinds().iter().filter(is_hidden).count() + s.view_state().collapsed.len() {
@@ -58,7 +56,8 @@ pub(super) fn view_menu(
     html! {
         <Dropdown class="quiet view-menu" {text}>
             { menu_item("Search…", "/", Command::Screen(ScreenCommand::Search { open: true }), on_command) }
-            <div class="row"><span>{ "Detail" }</span>{ segmented_buttons("Detail", &details, detail, on_detail) }</div>
+            { checkbox("Overview", s.is_overview(), on_overview) }
+            { checkbox("Every event", !s.is_summary(), on_detail) }
             if has_clocks { <div class="row"><span>{ "Clocks" }</span><div class="segmented" role="group" aria-label="Clocks">{ clock_choices(s, on_command) }</div></div> }
             <div class="row"><span>{ "Axis" }</span>{ segmented_buttons("Axis", &axes, s.axis(), on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis)))) }</div>
             <div class="row"><span>{ "Time runs" }</span>{ segmented_buttons("Time runs", &orientations, s.view_state().orientation, on_orientation) }</div>

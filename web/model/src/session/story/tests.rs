@@ -94,23 +94,23 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     assert!(session.end_us() > end_us && session.is_at_end());
     let new_leader = leaders(&session).into_iter().find(|name| *name != old_leader).expect("a new leader");
     let sentences = texts(&session);
-    assert!(
-        sentences.contains(&format!("A partition separates {old_leader} from the others.").as_str()),
-        "{sentences:?}"
-    );
-    let elected = sentences.iter().position(|text| *text == format!("{new_leader} becomes the leader in term 2."));
-    let reason = session.reason_for_step(session.steps()[elected.expect("a step for the election")].event.id);
-    assert_eq!(reason, Some(format!("A majority has voted for {new_leader} in term 2.")));
+    let expected = format!("{old_leader} is cut off from the others. {new_leader} wins term 2");
+    assert!(sentences.iter().any(|text| text.starts_with(&expected)), "{sentences:?}");
+    let reason = session.reason_for_step(session.steps()[0].explained);
+    assert_eq!(reason, Some(format!("A majority has voted for {old_leader} in term 1.")));
 }
 
 #[test]
-fn the_steps_before_an_action_keep_their_texts() {
+fn a_users_own_steps_stay_and_later_actions_add_theirs() {
     let mut session = open_at_end("raft-lock", "intro");
+    session.edit_steps(StepEdit::Delete(1)).expect("there is such a step");
     let before: Vec<String> = texts(&session).into_iter().map(String::from).collect();
     let crash = action_of(crash_options(&session), "Crash S1");
     perform(&mut session, crash);
     assert_eq!(texts(&session)[..before.len()], before);
-    assert_eq!(texts(&session)[before.len()], "S1 crashes.");
+    assert!(texts(&session)[before.len()].starts_with("S1 crashes. "));
+    let reopened = Session::new(labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
+    assert_eq!(texts(&reopened), texts(&session));
     let offered: Vec<String> = recovery_options(&session).into_iter().map(|option| option.label).collect();
     assert_eq!(offered, ["Restart S1"]);
 }

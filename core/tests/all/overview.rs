@@ -1,0 +1,184 @@
+//! The overview draws a run's story, and is never false.
+
+use crate::common::{parse_scenario, preset_figure, run_builtin_with_index, run_with_index, scaled_cases, scene_texts};
+use lightcone_core::diagram::scene::{Scene, Shape, ShapeOwner};
+use lightcone_core::diagram::theme::Theme;
+use lightcone_core::diagram::{
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize,
+    automatic_steps, fit_story_figure, lay_out, svg,
+};
+use lightcone_core::engine::event_ref::find_step_event;
+use lightcone_core::engine::explore::random_scenario;
+use lightcone_core::engine::story::Story;
+use lightcone_core::engine::{Run, run};
+use lightcone_core::export::picture::{caption_words, lay_out_with_caption};
+use lightcone_core::labs::LABS;
+use lightcone_core::protocol::episodes::Prominence;
+use lightcone_core::spec::Setup;
+use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
+
+/// A lab's introduction with further console lines, each at a time in milliseconds.
+fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIndex) {
+    let mut scenario = run_builtin_with_index(lab, "intro").0.scenario().clone();
+    for &(at_ms, line) in lines {
+        let act = scenario.read_line(line).expect(line);
+        scenario.acts.push(PlannedAction { when: ActionTime::At(at_ms * 1_000), act });
+    }
+    scenario.until_us = until_ms * 1_000;
+    run_with_index(&scenario.to_json())
+}
+
+const FIVE_ACTIONS: [(u64, &str); 5] =
+    [(214, "crash S1"), (514, "client_A acquire a"), (823, "restart S1"), (2_784, "partition S2"), (8_360, "heal")];
+
+fn overview(run: &Run, index: &DiagramIndex, open: Vec<RecordId>) -> Scene {
+    let (base, request) =
+        (DiagramView::summary(run, index, Axis::Story), FigureRequest::story(FigureSize::Growing, None));
+    let view = fit_story_figure(run, index, base, request, &DetailRequest::new(DetailLevel::Overview, open));
+    lay_out(run, index, &view, &run.frame())
+}
+
+/// Each bar's deciding record, and the processes that it marks.
+fn bars(scene: &Scene) -> Vec<(RecordId, Vec<u16>)> {
+    let members = |id: RecordId| {
+        let own = scene.items.iter().filter(|item| item.part == Some(ShapeOwner::Event(id)));
+        own.filter_map(
+            |item| if let Shape::Ring { at, r: 3.0, .. } = item.shape { scene.nearest_lane(at) } else { None },
+        )
+        .collect()
+    };
+    scene.ballots.iter().filter(|(area, _)| area.h > 2.0 * area.w).map(|&(_, id)| (id, members(id))).collect()
+}
+
+#[test]
+fn the_default_figure_of_a_changed_run_tells_its_story() {
+    let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
+    let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
+    assert!(view.is_overview() && view.excerpt.events.len() == 8);
+    let plot = scene.plot.expect("a diagram has a plot");
+    assert!(
+        scene.arrows.iter().all(|arrow| plot.contains(arrow.from) && plot.contains(arrow.to)),
+        "a row cuts an arrow"
+    );
+    let scene = lay_out_with_caption(&run, &index, view, &run.frame(), &caption_words(&run, None));
+    let texts = scene_texts(&scene);
+    for text in [
+        "Raft lock manager. A crash and a partition. Seed 4.",
+        "23 failed elections",
+        "No: term is 25",
+        "Leader, term 27",
+    ] {
+        assert!(texts.contains(&text), "{text} is not among {texts:?}");
+    }
+    assert_eq!(texts.last(), Some(&"Five servers. S5 leads in term 27, and client_A holds lock a."));
+}
+
+#[test]
+fn a_bar_leaves_out_who_is_down_or_cut_off() {
+    let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 5_000);
+    let members: Vec<Vec<u16>> =
+        bars(&overview(&run, &index, Vec::new())).into_iter().map(|(_, members)| members).collect();
+    assert_eq!(members, [&[0, 1, 2, 3, 4][..], &[1, 2, 3, 4], &[1, 2, 3, 4], &[0, 2, 3, 4]]);
+    let (run, index) = run_builtin_with_index("zk-lock", "minority");
+    assert_eq!(bars(&overview(&run, &index, Vec::new()))[0].1, [0, 1]);
+}
+
+#[test]
+fn in_random_runs_bars_stand_at_deciding_events_and_open_steps_show_what_decided_them() {
+    let (mut bar_count, mut cited_count) = (0, 0);
+    for (lab, seed) in LABS.iter().flat_map(|lab| (0..scaled_cases(3)).map(move |seed| (lab, seed))) {
+        let (run, index) = run_with_index(&random_scenario(*lab, &Setup::default(), seed).to_json());
+        let (story, trace, name) = (Story::of(&run), run.trace(), format!("{} {seed}", lab.spec().id));
+        let scene = overview(&run, &index, Vec::new());
+        let file = svg::write(&scene, &run, &index, Theme::Light, "", "");
+        for (id, _) in bars(&scene) {
+            assert!(story.log.episodes().iter().any(|episode| episode.deciding == id), "{name}: {id}");
+            let attributes = format!("data-event=\"{id}\" data-at-us=\"{}\"", trace.record(id).at_us);
+            assert_eq!(file.matches(&attributes).count(), 1, "{name}: {id}");
+            bar_count += 1;
+        }
+        let scene =
+            overview(&run, &index, story.steps.iter().filter(|step| !step.is_folded).map(|step| step.first).collect());
+        for id in (0..trace.len())
+            .filter(|&id| trace.record(id).kind == RecordKind::Receive && story.log.prominence(id) >= Prominence::Cited)
+        {
+            let message = trace.message(trace.record(id).message);
+            let is_within_lane = scene.lanes[usize::from(message.from)] == scene.lanes[usize::from(message.to)];
+            if story.step_of(id).is_some_and(|step| !story.steps[step].is_folded) && !is_within_lane {
+                assert!(scene.arrows.iter().any(|arrow| arrow.end == Some(id)), "{name}: {id}");
+                cited_count += 1;
+            }
+        }
+    }
+    assert!(bar_count > 0 && cited_count > 0);
+}
+
+#[test]
+fn a_new_action_leaves_the_earlier_steps_alone() {
+    let all = Story::of(&continued("raft-lock", &FIVE_ACTIONS, 10_000).0).steps;
+    for (count, (next_ms, _)) in FIVE_ACTIONS.iter().enumerate() {
+        let earlier = Story::of(&continued("raft-lock", &FIVE_ACTIONS[..count], *next_ms).0).steps;
+        let finished = earlier.len() - 1;
+        assert_eq!(earlier[..finished], all[..finished]);
+    }
+}
+
+#[test]
+fn refusals_and_changes_of_the_network_give_their_details() {
+    let run = run(parse_scenario(
+        r#"{"format":"lightcone/1","lab":"total-order","acts":[
+            {"at_ms":1,"act":{"network":{"delay_ms":{"uniform":[8,16]},"loss":0.125}}},
+            {"at_ms":2,"act":{"restart":{"node":"P1"}}}]}"#,
+    ));
+    let steps = automatic_steps(&run, &DiagramIndex::of(&run), 0..run.trace().len(), 0);
+    assert_eq!(
+        steps.iter().map(|step| &step.step.says).collect::<Vec<_>>(),
+        [
+            "The network changes: messages take 8 to 16 ms and 12.5% of messages are lost.",
+            "The action “restart P1” is refused: P1 is not down."
+        ]
+    );
+    for step in steps {
+        assert_eq!(find_step_event(&step.step.event, &run), Ok(step.id));
+        assert_eq!(run.reasons(step.id).len(), 1);
+    }
+}
+
+/// The words on the track with a label, from left to right.
+fn track<'a>(scene: &'a Scene, label: &str) -> Vec<&'a str> {
+    let texts = || {
+        scene.items.iter().filter_map(|item| {
+            if let Shape::Text { at, text, .. } = &item.shape { Some((*at, text.as_str())) } else { None }
+        })
+    };
+    let ((x, y), _) = texts().find(|(_, text)| *text == label).expect(label);
+    let mut words: Vec<_> = texts().filter(|(at, text)| at.0 > x && (at.1 - y).abs() < 4.0 && *text != "hit").collect();
+    words.sort_by(|a, b| a.0.0.total_cmp(&b.0.0));
+    words.into_iter().map(|(_, text)| text).collect()
+}
+
+#[test]
+fn each_address_has_a_band_on_which_even_an_instant_has_its_letter() {
+    let (run, index) = run_with_index(
+        r#"{"format":"lightcone/1","lab":"mesi","acts":[
+            {"at_ms":1,"act":{"request":{"node":"C1","op":"read","args":{"key":"x"}}}},
+            {"at_ms":1,"act":{"request":{"node":"C1","op":"write","args":{"key":"x","value":1}}}},
+            {"at_ms":400,"act":{"request":{"node":"C1","op":"read","args":{"key":"y"}}}}]}"#,
+    );
+    for may_skip in [true, false] {
+        let request = FigureRequest { may_skip, ..FigureRequest::story(FigureSize::Growing, None) };
+        let view =
+            lightcone_core::diagram::fit_figure(&run, &index, DiagramView::summary(&run, &index, Axis::Story), request);
+        let scene = lay_out(&run, &index, &view, &run.frame());
+        assert_eq!([track(&scene, "x"), track(&scene, "y")], [&["I", "E", "M"][..], &["I", "E"]]);
+    }
+}
+
+#[test]
+fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
+    let (run, index) = run_builtin_with_index("raft-lock", "deadlock-two");
+    let scene = overview(&run, &index, Vec::new());
+    let [s1, s2, s3, a, b, ..] = scene.lanes[..] else { panic!("{:?}", scene.lanes) };
+    assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
+    assert_eq!(track(&scene, "b"), ["free", "client_B", "client_B, client_A waits", "client_A", "free"]);
+}

@@ -1,0 +1,108 @@
+//! The story of a user's run: its steps, its title, and the overview.
+
+use crate::helpers::locate;
+use crate::tab::Tab;
+use lightcone_core::diagram::scene::Shape;
+use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::export::{ExportOptions, lay_out_picture};
+use lightcone_model::session::StepEdit;
+use lightcone_model::view_state::ViewCommand;
+
+fn after_five_actions() -> Tab {
+    let mut tab = Tab::at_end("raft-lock", "intro");
+    for line in ["crash S1", "client_A acquire a", "restart S1", "partition S2", "heal"] {
+        tab.run(Command::ConsoleLine(line.into()));
+        tab.go_to_end();
+    }
+    tab
+}
+
+/// The title, the steps and the subtitle.
+fn story(tab: &Tab) -> Vec<String> {
+    let session = tab.session();
+    let steps = session.steps().iter().map(|step| step.event.step.says.clone());
+    [session.title()].into_iter().chain(steps).chain([session.subtitle().into()]).collect()
+}
+
+fn assert_same_everywhere(tab: &mut Tab) {
+    let (told, link) = (story(tab), tab.share());
+    assert_eq!(story(&Tab::open(&link)), told);
+    tab.reload();
+    assert_eq!(story(tab), told);
+    let figure = lay_out_picture(&tab.session(), &ExportOptions::figure(), (800.0, 400.0), None).scene;
+    let lines = figure
+        .items
+        .iter()
+        .filter_map(|item| if let Shape::Text { text, .. } = &item.shape { Some(text.as_str()) } else { None });
+    let caption = lines.collect::<Vec<_>>().join(" ");
+    assert!(told.iter().all(|text| caption.contains(text)), "{told:?} in {caption}");
+}
+
+#[test]
+fn the_story_is_the_same_after_a_reload_through_a_link_and_in_the_figure() {
+    let mut tab = after_five_actions();
+    let told = story(&tab);
+    assert_eq!(told[0], "A crash and a partition");
+    assert!(told[told.len() - 1].ends_with("client_A holds lock a."), "{told:?}");
+    assert_same_everywhere(&mut tab);
+
+    tab.run(Command::EditSteps(StepEdit::SetTitle("Task <3>".into())));
+    tab.run(Command::EditSteps(StepEdit::SetSubtitle("The lock survives.".into())));
+    assert_eq!(story(&tab), [&["Task <3>".into()], &told[1..told.len() - 1], &["The lock survives.".into()]].concat());
+    assert_same_everywhere(&mut tab);
+
+    tab.run(Command::EditSteps(StepEdit::SetTitle(String::new())));
+    tab.run(Command::EditSteps(StepEdit::SetSubtitle(String::new())));
+    assert_eq!(story(&tab), told);
+}
+
+#[test]
+fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
+    let mut tab = after_five_actions();
+    let first_request = tab.session().run().trace().message(0).send;
+    let is_open = |tab: &Tab| tab.scene().arrows.iter().any(|arrow| arrow.origin == first_request);
+    let slider = |tab: &Tab| tab.session().slider_fraction(500_000.0);
+    let fraction = slider(&tab);
+    assert!(tab.session().is_overview() && !is_open(&tab));
+
+    let bar = locate(&tab, first_request).expect("a closed event is at its bar");
+    let deciding = tab.scene().event_at(bar);
+    assert!(deciding > Some(first_request));
+    let heading = tab.scene().gap_at((bar.0, 10.0));
+    assert_eq!(heading, Some(0));
+    for command in [
+        Command::Session(SessionCommand::Select(deciding)),
+        Command::Session(SessionCommand::GoToStep(0)),
+        Command::View(ViewCommand::ToggleGap(heading)),
+    ] {
+        tab.run(command);
+        assert!(is_open(&tab) && slider(&tab) == fraction);
+        tab.press("o");
+        assert!(!is_open(&tab));
+    }
+    tab.press("o");
+    assert!(is_open(&tab));
+}
+
+#[test]
+fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps() {
+    let mut tab = after_five_actions();
+    tab.run(Command::Session(SessionCommand::TogglePlay));
+    let (mut layouts, mut steps_with_flights) = (Vec::new(), Vec::new());
+    while tab.session().is_playing() {
+        let step = tab.session().current_step();
+        layouts.push((step, tab.session().diagram_view(800.0, 400.0).scale));
+        steps_with_flights.extend(step.filter(|_| tab.scene().arrows.iter().any(|arrow| arrow.in_flight)));
+        tab.next_frame(100.0);
+    }
+    assert!(layouts.windows(2).all(|pair| pair[0].0 != pair[1].0 || pair[0].1 == pair[1].1));
+    assert!([0, 1, 2, 4].iter().all(|step| steps_with_flights.contains(step)), "{steps_with_flights:?}");
+}
+
+#[test]
+fn the_choice_of_the_summary_is_part_of_a_link() {
+    let mut tab = after_five_actions();
+    assert!(Tab::open(&tab.share()).session().is_overview());
+    tab.run(Command::View(ViewCommand::ToggleOverview));
+    assert!(!tab.session().is_overview() && !Tab::open(&tab.share()).session().is_overview());
+}
