@@ -1,6 +1,6 @@
 //! `lightcone render`: formats, content and error messages.
 
-use crate::common::{lightcone, temp_path};
+use crate::common::{lightcone, stdout, stdout_json, temp_path};
 
 fn render(name: &str, extra_args: &[&str]) -> Vec<u8> {
     let path = temp_path(name);
@@ -165,4 +165,23 @@ fn play_animates_svg_and_png() {
     assert_eq!(control.1[..4], 25u32.to_be_bytes(), "twelve pictures a second, and the last one");
     assert_eq!(chunks.iter().filter(|(name, _)| name == "fcTL").count(), 25);
     assert_rejected(&["render", "vector-clocks/textbook", "-o", "x.pdf", "--play", "6"], "can be animated, not .pdf");
+}
+
+#[test]
+fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
+    let result = stdout_json(&lightcone(&["run", "zk-lock/counter"]));
+    let args = ["render", "zk-lock/counter", "-o", "-", "--format", "svg", "--caption", "--detail"];
+    let [closed, open] =
+        [&["overview"][..], &["overview", "--open", "2,3"]].map(|more| stdout(&lightcone(&[&args, more].concat())));
+    let steps = result["steps"].as_array().expect("a list");
+    assert_eq!(steps.len(), 6);
+    for text in steps.iter().map(|step| &step["says"]).chain([&result["outcome"]]) {
+        assert!(closed.contains(text.as_str().expect("a text")), "{text}");
+    }
+    assert_eq!([closed, open].map(|svg| svg.matches(">read<").count()), [0, 2]);
+    assert_rejected(
+        &[&args[..], &["overview", "--open", "7"]].concat(),
+        "--open: there is no step 7; the figure has 6 steps",
+    );
+    assert_rejected(&[&args[..], &["summary", "--open", "1"]].concat(), "only an overview has closed steps");
 }

@@ -180,5 +180,5 @@ fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
     let scene = overview(&run, &index, Vec::new());
     let [s1, s2, s3, a, b, ..] = scene.lanes[..] else { panic!("{:?}", scene.lanes) };
     assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
-    assert_eq!(track(&scene, "b"), ["free", "client_B", "client_B, client_A waits", "client_A", "free"]);
+    assert_eq!(track(&scene, "b"), ["free", "client_B", "B, A waits", "client_A", "free"]);
 }

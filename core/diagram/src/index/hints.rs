@@ -367,7 +367,8 @@ fn paused_band(running: Option<&BandHint>) -> BandHint {
     let long = state.and_then(|band| band.wordings.get(band.wordings.len() / 2)).map(|word| format!("{word}, paused"));
     BandHint {
         wordings: long.into_iter().chain(["Paused".into()]).collect(),
-        hue: state.map_or(Hue::Grey, |band| band.hue),
+        // Red dashes would look like a crash.
+        hue: state.map_or(Hue::Grey, |band| if band.hue == Hue::Red { Hue::Magenta } else { band.hue }),
         shape: BandShape::Dashed,
         footnote: None,
     }

@@ -7,7 +7,7 @@ use lightcone_base::json::millis_text;
 use lightcone_protocol::episodes::{EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and};
 use lightcone_spec::{Delay, LinkChange, ParamType};
 use lightcone_trace::{
-    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, RecordId, RecordKind,
+    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NO_NODE, NONE, NodeId, RecordId, RecordKind,
     drop_reason,
 };
 
@@ -28,21 +28,23 @@ impl StepWriter<'_> {
     /// Actions of one instant, and what came of them.
     pub(super) fn describe_actions(&self, actions: &[EpisodeId], has_sequel: bool) -> Wording {
         let records: Vec<RecordId> = actions.iter().map(|&action| self.log.episode(action).first).collect();
-        // The effect follows the last fault or repair, or else the last action that was accepted.
+        // Each process has its own effect. Changes of the network share that of the last fault, repair or accepted action.
         let rank = |&i: &usize| match self.run.trace().record(records[i]).kind {
             RecordKind::Refused | RecordKind::Violation => None,
             kind => Some(!matches!(kind, RecordKind::Act | RecordKind::Network)),
         };
         let main = (0..records.len()).filter(|i| rank(i).is_some()).max_by_key(rank);
-        let effect = main.and_then(|i| {
-            let told = self.ask(NarratorQuery::Effect { action: actions[i], has_sequel });
-            told.or_else(|| Some(Wording::new("", self.default_effect(records[i]).filter(|_| !has_sequel)?)))
-        });
-        let describe = |ids: &[RecordId]| {
-            ids.chunk_by(|a, b| self.are_alike(*a, *b)).map(|alike| self.describe_alike(alike)).collect::<Vec<_>>()
-        };
-        let (before, after) = records.split_at(main.map_or(0, |i| i + 1));
-        let parts: Vec<Wording> = describe(before).into_iter().chain(effect).chain(describe(after)).collect();
+        let (mut parts, mut told_count) = (Vec::new(), 0);
+        for alike in records.chunk_by(|a, b| self.are_alike(*a, *b)) {
+            parts.push(self.describe_alike(alike));
+            told_count += alike.len();
+            let (i, is_main) = (told_count - 1, main == Some(told_count - 1));
+            if is_main || self.run.trace().record(records[i]).node != NO_NODE {
+                let told = self.ask(NarratorQuery::Effect { action: actions[i], has_sequel });
+                let default = self.default_effect(records[i]).filter(|_| is_main && !has_sequel);
+                parts.extend(told.or(default.map(|text| Wording::new("", text))));
+            }
+        }
         let texts = parts.iter().map(|part| part.text.as_str()).filter(|text| !text.is_empty());
         // A timer is only the means to what follows.
         let heading = if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {

@@ -1,6 +1,6 @@
 //! Playing, stepping and seeking.
 
-use crate::helpers::{assert_contains, crash, record_id, record_ms, records, shown_ms, textbook};
+use crate::helpers::{assert_contains, record_id, record_ms, records, shown_ms, textbook};
 use crate::tab::Tab;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::page::KeyTarget;

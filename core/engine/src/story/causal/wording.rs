@@ -4,9 +4,7 @@ use super::clauses::{Clauses, DELIVER, LISTED_MAX, describe_losses, list_names, 
 use super::{CausalNarrator, Fact, RETRY};
 use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
-use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, NarratorQuery, Wording, count_in_words, join_with_and,
-};
+use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, NarratorQuery, Wording, count_in_words, join_with_and};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,16 +83,10 @@ impl CausalNarrator {
     }
 
     fn describe_effect(&self, run: &Run, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Vec<String> {
-        let record = |episode| run.trace().record(log.episode(episode).first);
-        // Only the last of several simultaneous actions is asked for its effect.
-        let is_simultaneous = |&other: &EpisodeId| {
-            *log.episode(other).kind == EpisodeKind::ACTION && record(other).at_us == record(action).at_us
-        };
-        let first = (0..action).rev().take_while(is_simultaneous).last().unwrap_or(action);
-        let facts: Vec<Fact> = (first..=action).flat_map(|episode| self.facts(episode)).copied().collect();
-        match record(action).kind {
+        let facts = self.facts(action);
+        match run.trace().record(log.episode(action).first).kind {
             RecordKind::Drop if facts.is_empty() && !has_sequel => vec!["The sender is not told".into()],
-            _ => describe_facts(run, &|| Clauses::new(run), &facts, None),
+            _ => describe_facts(run, &|| Clauses::new(run), facts, None),
         }
     }
 

@@ -96,7 +96,7 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     let sentences = texts(&session);
     let expected = format!("{old_leader} is cut off from the others. {new_leader} wins term 2");
     assert!(sentences.iter().any(|text| text.starts_with(&expected)), "{sentences:?}");
-    let reason = session.reason_for_step(session.steps()[0].explained);
+    let reason = session.run().rule_for_event(session.steps()[0].explained).map(|(text, _)| text);
     assert_eq!(reason, Some(format!("A majority has voted for {old_leader} in term 1.")));
 }
 
