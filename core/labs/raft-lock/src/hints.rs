@@ -2,14 +2,19 @@
 
 mod lock_tracks;
 
+use super::client::Job;
 use super::locks::committed::CommittedLocks;
 use super::locks::{Mode, Outcome};
 use super::note::{LockChange, Role};
-use super::{AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Term, labels};
+use super::{
+    AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Request, Term, labels,
+    setup,
+};
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
 use lightcone_lab_common::lock_band::lock_band;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint};
+use lightcone_spec::Values;
 use lightcone_trace::causality::step_input;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
@@ -61,9 +66,9 @@ pub(super) struct Hints {
     queued: BTreeMap<NodeId, (u32, u32)>,
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
-    /// The locks that each client holds, and the last one that it asked for. The flag is true for the shared mode.
+    /// The locks that each client holds, and the one that it waits for. The flag is true for the shared mode.
     held: BTreeMap<NodeId, Vec<(Rc<str>, bool)>>,
-    requested: BTreeMap<NodeId, (String, bool)>,
+    awaited: BTreeMap<NodeId, (Rc<str>, bool)>,
 }
 
 fn append_hint(message: &Message) -> MessageHint {
@@ -149,6 +154,16 @@ fn follows_timeout(cx: &Cx<'_>) -> bool {
     step_input(trace, cx.id).is_some_and(|input| trace.record(input).kind == RecordKind::Timeout)
 }
 
+/// The lock of an `acquire` request, and whether the mode is shared.
+fn requested_lock(cx: &Cx<'_>) -> Option<(Rc<str>, bool)> {
+    let request = cx.request()?;
+    let args = Values::new(request.operation.args, &request.args);
+    match setup::parse_request(cx.ctx, request.node, request.operation.name, args) {
+        Ok(Request::Client(Job::Acquire(lock, mode), _)) => Some((lock, mode == Mode::Shared)),
+        _ => None,
+    }
+}
+
 fn server_band(band: Band) -> BandHint {
     let (word, term) = (capitalised(band.word), band.number.unwrap_or(0));
     let (hue, word, letter) = match band.word {
@@ -164,25 +179,43 @@ fn server_band(band: Band) -> BandHint {
 }
 
 impl Hints {
-    fn track_locks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
-        let client = cx.record.node;
-        for (_, message) in cx.sent() {
-            if let Message::Ask { ask: ClientRequest::Acquire(lock, mode), .. } = message {
-                self.requested.insert(client, (short_name(lock), *mode == Mode::Shared));
+    /// A client waits from its request until the final answer. Returns whether the record changes what it waits for.
+    fn track_wait(&mut self, cx: &Cx<'_>) -> bool {
+        let before = self.awaited.remove(&cx.record.node);
+        let has_ended = matches!(cx.record.kind, RecordKind::Reply | RecordKind::Crash)
+            || matches!(cx.note(), Some(Note::Believes(locks))
+                if matches!(locks.change, LockChange::Granted { .. } | LockChange::Released));
+        let sent = cx.sent().find_map(|(_, message)| match message {
+            Message::Ask { ask: ClientRequest::Acquire(lock, mode), .. } => {
+                Some((Rc::clone(lock), *mode == Mode::Shared))
             }
-        }
+            _ => None,
+        });
+        // A client without a session cannot send its request yet.
+        let awaited = sent.or(before.clone().filter(|_| !has_ended)).or_else(|| requested_lock(cx));
+        let has_changed = awaited != before;
+        self.awaited.extend(awaited.map(|lock| (cx.record.node, lock)));
+        has_changed
+    }
+
+    fn track_locks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let (client, changes_wait) = (cx.record.node, self.track_wait(cx));
         let held = self.held.entry(client).or_default();
         match cx.note() {
             Some(Note::Believes(locks)) => {
                 *held = locks.held.iter().map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared)).collect()
             }
             _ if cx.record.kind == RecordKind::Crash => held.clear(),
-            _ if cx.changes_band => {}
+            _ if cx.changes_band || changes_wait => {}
             _ => return,
         }
-        let awaited = self.requested.get(&client).filter(|_| cx.band.is_some_and(|band| band.word == "waits for"));
+        // Re-entering a lock is no wait, but upgrading it is.
+        let awaited = self.awaited.get(&client).filter(|(lock, wants_shared)| {
+            !held.iter().any(|(name, is_shared)| name == lock && (*wants_shared || !is_shared))
+        });
+        let awaited = awaited.map(|(name, is_shared)| (short_name(name), *is_shared));
         let held: Vec<_> = held.iter().map(|(name, is_shared)| (short_name(name), *is_shared)).collect();
-        let band = lock_band(&held, awaited.map(|(name, is_shared)| (name.as_str(), *is_shared)));
+        let band = lock_band(&held, awaited.as_ref().map(|(name, is_shared)| (name.as_str(), *is_shared)));
         hints.push(Hint::Band(client, self.false_belief_band(client).or(band)));
     }
 

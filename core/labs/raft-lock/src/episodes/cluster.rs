@@ -76,7 +76,11 @@ impl Observer<'_, '_> {
             stranded_holders: stranded.map(|(client, _)| *client).collect(),
         };
         self.state.effects.insert(action, effect);
-        if !matches!(self.record.kind, Timeout | Drop) {
+        let delays_client = matches!(
+            self.cx.history.message(self.record),
+            Some(Message::Ask { serial: 1.., .. } | Message::Answer { serial: 1.., .. })
+        );
+        if delays_client || !matches!(self.record.kind, Timeout | Drop) {
             self.state.last_fault = self.id;
             self.state.servers.iter_mut().for_each(|server| server.catch_up = None);
         }

@@ -63,6 +63,8 @@ pub(super) struct Operation {
     /// The record that first applies its entry, or answers the read.
     pub(super) commit: Option<RecordId>,
     pub(super) blockers: Vec<NodeId>,
+    /// A client that is granted a lock while it is paused.
+    pub(super) paused_holder: Option<NodeId>,
     pub(super) lost_answer: Option<RecordId>,
     /// The receipt of the answer to a read, or of one that was lost before.
     pub(super) answer: Option<RecordId>,
@@ -145,6 +147,10 @@ impl Observer<'_, '_> {
     }
 
     fn note_delay(&mut self, episode: EpisodeId, delay: Delay) {
+        // Otherwise a request that reaches no leader would have no arrow.
+        if self.operation(episode).delay.is_none() && matches!(delay, Delay::Lost(_) | Delay::Unavailable(..)) {
+            self.log.feature(self.id);
+        }
         let is_overtaken = self.is_overtaken(episode);
         let operation = self.operation(episode);
         if operation.delay.is_none() || !is_overtaken {
@@ -239,7 +245,8 @@ impl Observer<'_, '_> {
     }
 
     fn on_lost_try(&mut self, episode: EpisodeId) {
-        if self.operation(episode).leader.is_none() {
+        // A message that the user drops has its own step.
+        if self.operation(episode).leader.is_none() && drop_reason(self.record) != DropReason::Act {
             self.note_delay(episode, Delay::Lost(self.id));
             self.log.cite(self.id);
         }
@@ -479,6 +486,9 @@ impl Observer<'_, '_> {
             }
         }
         for effect in applied.effects.iter() {
+            if effect.kind == LockEffectKind::Granted && self.log.faults().status(effect.client) == Status::Paused {
+                self.operation(episode).paused_holder = Some(effect.client);
+            }
             self.client(effect.client).awaited = (effect.kind != LockEffectKind::Expired).then_some(episode);
         }
     }

@@ -131,8 +131,8 @@ impl<'b> Writer<'_, 'b> {
         })
     }
 
-    /// Clauses that say who holds and who waits.
-    fn describe_table(&self, table: &LockTable) -> Vec<String> {
+    /// Clauses that say who holds and who waits. A lock that none of its holders believes it holds is only "assigned".
+    fn describe_table(&self, table: &LockTable, believes: impl Fn(NodeId, &str) -> bool) -> Vec<String> {
         if table.resources.is_empty() {
             return vec!["no lock is held".into()];
         }
@@ -156,7 +156,13 @@ impl<'b> Writer<'_, 'b> {
             let waiters: Vec<NodeId> = lock.queue.iter().map(|waiter| waiter.client).collect();
             let is_shared = lock.holders.iter().all(|holder| holder.mode == Mode::Shared);
             let verb = agree(holders.len(), if is_shared { "holds shared" } else { "holds" }, "share");
-            clauses.push(format!("{} {verb} {}", self.names(&holders), lock_names(&names)));
+            let is_believed = holders.iter().any(|&holder| names.iter().any(|lock| believes(holder, lock)));
+            let (holders, locks) = (self.names(&holders), lock_names(&names));
+            clauses.push(if is_believed {
+                format!("{holders} {verb} {locks}")
+            } else {
+                format!("{locks} {} assigned to {holders}", agree(names.len(), "is", "are"))
+            });
             if !waiters.is_empty() {
                 clauses.push(format!("{} {} for it", self.names(&waiters), agree(waiters.len(), "waits", "wait")));
             }
@@ -173,7 +179,10 @@ impl<'b> Writer<'_, 'b> {
         let deposed = state.leaders().filter(|&other| Some(other) != leader);
         clauses.extend(deposed.map(|other| format!("{} also believes it leads", self.name(other))));
         if state.operations.values().next().is_some() {
-            clauses.extend(self.describe_table(&state.locks.table));
+            let believes = |client: NodeId, lock: &str| {
+                self.believed_locks(state.clients[usize::from(client)].belief).contains(&lock)
+            };
+            clauses.extend(self.describe_table(&state.locks.table, believes));
         }
         let graph = deadlock::wait_for_graph(&state.locks.table, false);
         if graph.keys().next().and_then(|first| deadlock::find_cycle(&graph, *first)).is_some() {

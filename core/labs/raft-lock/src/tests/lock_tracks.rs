@@ -1,4 +1,4 @@
-//! The diagram's track for each lock, and the band of a client that has lost one.
+//! The diagram's track for each lock, and the clients' bands.
 
 use super::play;
 use crate::spec::SPEC;
@@ -28,4 +28,11 @@ fn tracks_follow_the_committed_state() {
         _ => None,
     });
     assert_eq!(beliefs.collect::<Vec<_>>(), [["client_B", "Believes it holds b"]]);
+    let bands = hints.iter().filter_map(|hint| match hint {
+        Hint::Band(client, band) if run.names()[usize::from(*client)] == "client_A" => {
+            Some(band.as_ref().map_or("", |band| &band.wordings[0]))
+        }
+        _ => None,
+    });
+    assert_eq!(bands.take(4).collect::<Vec<_>>(), ["Waits for a", "Holds a", "Holds a, waits for b", "Holds a and b"]);
 }

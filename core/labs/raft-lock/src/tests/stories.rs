@@ -147,6 +147,32 @@ fn paused_clients_learn_late_what_happened() {
 }
 
 #[test]
+fn a_dropped_request_and_an_unnoticed_grant_are_told_in_order() {
+    let mut actions = vec![(400, request('A', "acquire", "a"))];
+    let lines = trace_lines(&play_actions(r#""clients":2"#, &actions));
+    let send = lines.iter().find(|line| {
+        line["at_us"] == 400_000 && line["node"] == "client_A" && line["messages"][0]["label"] == "acquire a exclusive"
+    });
+    let message = &send.expect("the client has a session")["messages"][0]["id"];
+    actions.extend([
+        (401, format!(r#"{{"message":{{"id":{message},"drop":true}}}}"#)),
+        (900, request('B', "acquire", "a")),
+        (1100, fault("pause", "client_B")),
+        (1200, request('A', "release", "a")),
+    ]);
+    assert_story("story-dropped-request", r#""clients":2"#, &actions);
+}
+
+#[test]
+fn a_request_that_reaches_nobody_features_its_first_loss() {
+    let run =
+        play_actions(r#""clients":2"#, &[(400, fault("partition", "client_A")), (410, request('A', "acquire", "a"))]);
+    let log = checked_story(&run).log;
+    let featured = (0..log.record_count()).filter(|&id| log.prominence(id) == Prominence::Featured);
+    assert_eq!(featured.map(|id| run.trace().record(id).kind.name()).collect::<Vec<_>>(), ["partition", "drop"]);
+}
+
+#[test]
 fn each_policy_says_why_it_aborts() {
     let actions = [(400, 'A', "a"), (500, 'B', "b"), (600, 'A', "b"), (700, 'B', "a")]
         .map(|(ms, client, lock)| (ms, request(client, "acquire", lock)));

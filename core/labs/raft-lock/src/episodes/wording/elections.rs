@@ -154,15 +154,13 @@ impl Writer<'_, '_> {
         };
         let terms =
             elections.iter().filter(|election| election.candidates().next().is_some()).map(|election| election.term);
-        let (noun, result) = match terms.max() {
-            Some(term) => (agree(count, "election", "elections"), format!("{its} term rises to {term}")),
-            None => (agree(count, "PreVote", "PreVotes"), "A failed PreVote raises no term".into()),
+        let (article, noun, result) = match terms.max() {
+            Some(term) => ("an", agree(count, "election", "elections"), format!("{its} term rises to {term}")),
+            None => ("a", agree(count, "PreVote", "PreVotes"), "A failed PreVote raises no term".into()),
         };
+        let attempts = if count == 1 { format!("{article} {noun}") } else { count_in_words(count, "", noun) };
         let heading = if count == 1 { format!("Failed {noun}") } else { format!("{count} failed {noun}") };
-        Some(Wording::new(
-            heading,
-            format!("{names} {start} {}, but {reason}. {result}.", count_in_words(count, noun, noun)),
-        ))
+        Some(Wording::new(heading, format!("{names} {start} {attempts}, but {reason}. {result}.")))
     }
 
     pub(super) fn describe_step_down(&self, episode: EpisodeId) -> Option<Wording> {

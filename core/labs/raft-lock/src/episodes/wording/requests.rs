@@ -53,14 +53,17 @@ impl Writer<'_, '_> {
             Topic::LateAnswer => {
                 let answer = match self.answer(operation.answer)? {
                     ClientReply::Outcome(outcome) => labels::outcome_name(*outcome).replace('-', " "),
-                    ClientReply::Table(table) => join_clauses(&self.describe_table(&table.machine)),
+                    ClientReply::Table(table) => join_clauses(&self.describe_table(&table.machine, |_, _| true)),
                     _ => "aborted".into(),
                 };
                 (self.minor_heading(episode, "Answer"), format!("{name} finally gets its answer: {answer}."))
             }
         };
         text.extend(applied.and_then(|applied| self.describe_grants(operation.client, applied)));
-        if let Some(loss) = operation.lost_answer {
+        text.extend(
+            operation.paused_holder.map(|client| format!(" {} is paused and does not know yet.", self.name(client))),
+        );
+        if let Some(loss) = operation.lost_answer.filter(|&loss| drop_reason(self.at(loss)) != DropReason::Act) {
             let client = self.name(self.cx.history.trace.message(self.at(loss).message).to);
             let answer = if operation.answer > Some(loss) { "first answer" } else { "answer" };
             text += &format!(" The {answer} to {client} is lost {}.", self.loss_reason(loss));
@@ -108,7 +111,10 @@ impl Writer<'_, '_> {
                 let retry = if operation.commit.is_some() { ", so it retries" } else { "" };
                 match operation.losses as usize {
                     count @ 2.. => {
-                        format!(" {}, the first {reason}.", capitalised(&count_in_words(count, "", "tries are lost")))
+                        format!(
+                            " {}, the first {reason}.",
+                            capitalised(&count_in_words(count, "", "attempts are lost"))
+                        )
                     }
                     _ if self.answer(Some(loss)).is_some() => {
                         format!(" A redirect from {} is lost {reason}{retry}.", self.name(route.from))
@@ -158,7 +164,7 @@ impl Writer<'_, '_> {
         };
         let Some(commit) = operation.commit else {
             return Some((
-                heading,
+                "Request",
                 match operation.leader {
                     _ if !delay.is_empty() => format!("{asks}.{delay}"),
                     Some(leader) => {
@@ -173,7 +179,7 @@ impl Writer<'_, '_> {
             let result = match self.answer(operation.answer) {
                 Some(ClientReply::Table(table)) => {
                     let sender = self.name(self.cx.history.trace.message(self.at(operation.answer?).message).from);
-                    format!("{sender} answers that {}", join_clauses(&self.describe_table(&table.machine)))
+                    format!("{sender} answers that {}", join_clauses(&self.describe_table(&table.machine, |_, _| true)))
                 }
                 _ => format!("{leader} sends it"),
             };
@@ -332,7 +338,11 @@ impl Writer<'_, '_> {
         let heading = capitalised(&count_in_words(count, kind.singular, kind.plural));
         let results = totals.into_iter().zip(NOUNS).filter(|(total, _)| *total > 0);
         let results = join_with_and(results.map(|(total, [singular, plural])| count_in_words(total, singular, plural)));
-        let clients = if kind.is_headline && is_request { String::new() } else { format!(" of {names}") };
+        let clients = match (is_request, kind.is_headline) {
+            (true, true) => String::new(),
+            (true, false) => format!(" from {names}"),
+            (false, _) => format!(" of {names}"),
+        };
         let with = if results.is_empty() { "" } else { ", with " };
         Some(Wording::new(
             &heading,
