@@ -69,6 +69,8 @@ enum Fact {
         ahead: Option<NodeId>,
         obstacle: Obstacle,
         is_first: bool,
+        /// Whether the client ahead asked later.
+        is_overtaken: bool,
     },
     Notified {
         is_waiter: bool,
@@ -143,6 +145,8 @@ struct ClientState {
     jobs: VecDeque<RecordId>,
     /// Its unanswered operations on the tree, each with its current episode.
     tree_ops: VecDeque<(RecordId, Option<EpisodeId>)>,
+    /// The episode of the request that it last queued for.
+    queued_request: Option<EpisodeId>,
     has_used_tree: bool,
     /// The latest note on each node that it holds or waits with.
     claims: Vec<LockNote>,
@@ -190,6 +194,7 @@ pub(super) struct Episodes {
     /// The latest episode that a notification began, with the time of the transaction that fired the watch.
     handover: Option<(u64, EpisodeId)>,
     last_fault: Option<EpisodeId>,
+    last_request: Option<EpisodeId>,
     has_actions: bool,
     has_locks: bool,
     /// The latest turn, with its client.
@@ -307,6 +312,8 @@ impl Episodes {
                     self.client(node).last_fault = Some(action);
                 }
             }
+        } else {
+            self.last_request = Some(action);
         }
         let standings = self.standings_after(event);
         self.standings.insert(action, standings);

@@ -32,6 +32,8 @@ pub(super) struct Hints {
     connected: BTreeSet<NodeId>,
     /// The clients whose session has expired, and that have no new one. Every server notes an expiry.
     expired: BTreeSet<NodeId>,
+    /// The servers that serve clients. The others have no established epoch.
+    serving: BTreeSet<NodeId>,
     /// The latest note on each lock node that a client holds or waits with.
     claims: BTreeMap<NodeId, Vec<LockNote>>,
 }
@@ -192,6 +194,7 @@ impl Hints {
                 BandHint::new(hue, &[&format!("Counter = {counter}"), &counter.to_string()])
             }
             "looking" => BandHint::new(Hue::Amber, &[&word]),
+            _ if !self.serving.contains(&cx.record.node) => BandHint::new(Hue::Amber, &["Syncing"]),
             role => {
                 let hue = if role == "leading" { Hue::Green } else { Hue::Grey };
                 BandHint::new(hue, &[&format!("{word}, epoch {}", band.number?), &word])
@@ -254,7 +257,12 @@ impl DiagramHints<ZkLock> for Hints {
                 hints.push(Hint::Callout(format!("{}’s session expires", cx.ctx.name(*client))));
             }
             Some(Note::Lock(lock)) => self.track_lock(cx, lock, hints),
+            Some(Note::Stands(status)) => {
+                let has_changed = if status.serving { self.serving.insert(node) } else { self.serving.remove(&node) };
+                hints.extend(has_changed.then(|| Hint::Band(node, cx.band.and_then(|band| self.band(cx, band)))));
+            }
             _ if cx.record.kind == RecordKind::Crash => {
+                self.serving.remove(&node);
                 self.claims.remove(&node);
                 self.watched.remove(&node);
             }

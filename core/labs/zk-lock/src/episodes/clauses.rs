@@ -30,7 +30,10 @@ impl<'a> Clauses<'a> {
     pub(super) fn add(&mut self, subject: &'a str, predicate: impl Into<String>) {
         let predicate = predicate.into();
         match self.0.last_mut().filter(|(subjects, last)| *last == predicate && !subjects.contains(&subject)) {
-            Some((subjects, _)) => subjects.push(subject),
+            Some((subjects, _)) => {
+                subjects.push(subject);
+                subjects.sort_by_key(|name| (name.len(), *name));
+            }
             None => self.0.push((vec![subject], predicate)),
         }
     }

@@ -7,7 +7,6 @@ use super::{
 use crate::file::FileOp;
 use crate::note::{AccessNote, ConnectionNote, ConnectionStatus, LockNote, LockStatus};
 use crate::setup::LockMode;
-
 use crate::{Message, Note, ToClient};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 
@@ -56,6 +55,7 @@ impl Episodes {
             event.log.episode_mut(episode).kind = &BATCH;
         }
         self.add_fact(event, episode, Fact::Requested);
+        self.last_request = Some(episode);
         let client = self.client(node);
         let is_busy = uses_file(name) && client.jobs.iter().any(|&job| uses_file(operation(cx, job)));
         if is_tree_op {
@@ -67,7 +67,9 @@ impl Episodes {
         if !is_tree_op && !is_busy || name == "close" {
             (client.episode, client.is_between_turns) = (Some(episode), false);
         }
-        if is_busy || !client.is_connected && !client.is_closed {
+        // A holder goes straight to the file.
+        let needs_server = !uses_file(name) || client.held_claim().is_none();
+        if is_busy || needs_server && !client.is_connected && !client.is_closed {
             self.add_fact(event, episode, if is_busy { Fact::Busy } else { Fact::Disconnected });
         }
     }

@@ -82,6 +82,11 @@ impl Episodes {
             Owner::Cause => return,
             Owner::Nobody => return event.log.assign(event.id, None),
         };
+        // A finished turn gains no losses once another request has been told.
+        if let (RecordKind::Drop, Activity::Locking(node)) = (record.kind, activity) {
+            let client = &mut self.clients[usize::from(node)];
+            client.episode.take_if(|episode| client.is_between_turns && Some(*episode) < self.last_request);
+        }
         let episode = self.extend(event, activity);
         let is_timed = record.kind == RecordKind::Send && history.trace.record(self.input).kind == RecordKind::Timeout;
         if is_timed && record.cause == self.input && event.log.owner(self.input).is_none() {

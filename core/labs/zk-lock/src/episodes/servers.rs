@@ -2,6 +2,7 @@
 
 use super::{Activity, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, Standing};
 use crate::note::StatusNote;
+use crate::queues::QueueNode;
 use crate::tree::TreeChange;
 use crate::{Entry, ServerState};
 use lightcone_trace::frame::Status;
@@ -58,20 +59,28 @@ impl Episodes {
         }
     }
 
+    fn on_queued(&mut self, event: &mut Event<'_, '_>, node: &QueueNode) {
+        let (client, activity) = (node.client, self.requesting_activity(node.client));
+        let episode = self.extend(event, activity);
+        self.client(client).queued_request =
+            self.client(client).jobs.front().and_then(|&request| event.log.owner(request));
+        let ahead = self.queues.predecessor(node).map(|ahead| ahead.client);
+        let obstacle = ahead.and_then(|ahead| event.log.faults().obstacle(ahead, event.record.node));
+        let is_first = self.queues.of_lock(&node.lock).next().is_some_and(|first| first.path == node.path);
+        // "First in the queue" would be read before the turn that has emptied the queue.
+        let follows_later_turn = is_first && self.last_turn.is_some_and(|(turn, _)| turn > episode);
+        if follows_later_turn || self.client(client).is_between_turns && obstacle.is_none() {
+            return;
+        }
+        let is_overtaken = ahead.is_some_and(|ahead| self.client(ahead).queued_request > Some(episode));
+        self.add_fact(event, episode, Fact::Queued { client, ahead, obstacle, is_first, is_overtaken });
+    }
+
     pub(super) fn on_applied(&mut self, event: &mut Event<'_, '_>, entry: &Entry) {
         let Some(nodes) = self.queues.apply(entry) else { return };
         let server = event.record.node;
         let (episode, session) = match (&entry.txn.change, nodes.first()) {
-            (TreeChange::Create { .. }, Some(node)) => {
-                let episode = self.extend(event, self.requesting_activity(node.client));
-                let ahead = self.queues.predecessor(node).map(|ahead| ahead.client);
-                let obstacle = ahead.and_then(|ahead| event.log.faults().obstacle(ahead, server));
-                let is_first = self.queues.of_lock(&node.lock).next().is_some_and(|first| first.path == node.path);
-                if !self.client(node.client).is_between_turns || obstacle.is_some() {
-                    self.add_fact(event, episode, Fact::Queued { client: node.client, ahead, obstacle, is_first });
-                }
-                return;
-            }
+            (TreeChange::Create { .. }, Some(node)) => return self.on_queued(event, node),
             (&TreeChange::Close { session, client, expired: true, .. }, _) => {
                 let episode = self.begin(event, &EXPIRY);
                 let obstacle = event.log.faults().obstacle(client, server);

@@ -97,8 +97,14 @@ pub(super) fn describe_effect(
             (Standing::Server { .. }, Partition) => "is the leader, but has no majority",
             (Standing::Server { is_leader: true, has_majority: true }, _) => "was the leader",
             (Standing::Server { is_leader: true, .. }, _) => "was the leader, and no majority is left",
-            (Standing::Server { has_majority: true, .. }, _) => "is not the leader, and a majority is left",
-            (Standing::Server { .. }, _) => "leaves the servers without a majority",
+            (Standing::Server { has_majority, .. }, _) => {
+                clauses.add_sentence(if has_majority {
+                    "The remaining servers are still a majority"
+                } else {
+                    "No majority is left"
+                });
+                continue;
+            }
             (Standing::Holder, Crash) => "held the lock, and its node stays for now",
             (Standing::Holder, _) => "holds the lock",
             (Standing::FormerHolder, Crash) => "had already lost the lock",
@@ -115,6 +121,14 @@ pub(super) fn describe_effect(
             clauses.add_sentence("Reads and writes have to wait")
         }
         (Restart, _) if action.node == cx.ctx.setup.file_node() => clauses.add_sentence("Its contents are intact"),
+        (
+            Drop,
+            Some(
+                Message::ToServer { says: ToServer::Request { .. }, .. }
+                | Message::Access(_)
+                | Message::Accessed { .. },
+            ),
+        ) => clauses.add_sentence("A client that gets no reply asks again"),
         (Drop, Some(message)) if !has_sequel => clauses.add_sentence(match message {
             Message::Zab(Zab::Ping { .. } | Zab::Pong { .. })
             | Message::ToServer { says: ToServer::Ping { .. }, .. }
@@ -136,7 +150,11 @@ impl Episodes {
                 let is_waiting = claim.status == LockStatus::Waiting;
                 let predicate = match queued.and_then(|queued| self.queues.predecessor(queued)) {
                     Some(ahead) if is_waiting && ahead.client == node => "waits behind its own node".into(),
+                    Some(ahead) if is_waiting && self.clients[usize::from(ahead.client)].session != ahead.session => {
+                        format!("waits behind {}'s leftover node", cx.ctx.name(ahead.client))
+                    }
                     Some(ahead) if is_waiting => format!("waits behind {}", cx.ctx.name(ahead.client)),
+                    _ if is_waiting && queued.is_none() => "has lost its place in the queue".into(),
                     _ if is_waiting => format!("waits for {lock}"),
                     _ if queued.is_none() => format!("believes wrongly that {lock} is its own"),
                     _ if claim.mode == LockMode::Shared => format!("shares {lock}"),
@@ -171,7 +189,7 @@ impl Episodes {
         let lost = count_in_words(lost as usize, "increment", "increments");
         let leader = self.leader().filter(|&leader| log.faults().status(leader) == Status::Up);
         let clauses = [
-            Some(leader.map_or("No leader is running".into(), |leader| {
+            Some(leader.map_or("There is no working leader".into(), |leader| {
                 format!("{} leads in epoch {}", cx.ctx.name(leader), self.epoch)
             })),
             self.line_count.map(|count| format!("the file has {}", count_in_words(count as usize, "line", "lines"))),

@@ -255,10 +255,13 @@ impl Writer<'_, '_> {
         let (cx, clauses) = (self.cx, &mut self.clauses);
         let name = |node: NodeId| cx.ctx.name(node);
         match fact {
-            Fact::Queued { client, ahead, obstacle, is_first } => clauses.add(
+            Fact::Queued { client, ahead, obstacle, is_first, is_overtaken } => clauses.add(
                 name(client),
                 match ahead {
                     Some(ahead) if ahead == client => "queues behind its own node".into(),
+                    Some(ahead) if is_overtaken => {
+                        format!("queues behind {}, whose later request overtakes it", name(ahead))
+                    }
                     Some(ahead) => format!("queues behind {}", with_obstacle(name(ahead), obstacle)),
                     None => if is_first { "is first in the queue" } else { "joins the queue" }.to_string(),
                 },
@@ -352,7 +355,8 @@ pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) 
     };
     for (reason, losses) in reasons {
         let first @ (noun, from, to) = identify(losses[0]);
-        let message = format!("A {noun} from {} to {}", cx.ctx.name(from), cx.ctx.name(to));
+        let name = |node| if node == cx.ctx.setup.file_node() { "the file" } else { cx.ctx.name(node) };
+        let message = format!("A {noun} from {} to {}", name(from), name(to));
         clauses.add_sentence(match losses.len() {
             1 => format!("{message} is lost {reason}"),
             count if losses.iter().all(|loss| identify(loss) == first) => {
@@ -389,6 +393,7 @@ fn heading(cx: &Cx<'_>, kind: &EpisodeKind, facts: &Facts) -> Option<String> {
         _ if *kind != super::SEQUEL => return None,
         Fact::Connected { .. } => "New session",
         Fact::MessageLost | Fact::Stalled(_) => "Delay",
+        Fact::Queued { .. } => "Queueing",
         _ => "Progress",
     };
     Some(heading.into())
