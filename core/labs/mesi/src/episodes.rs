@@ -1,6 +1,7 @@
 //! Finds an episode for each access.
 //!
 //! Steps are read in order, so whatever an access does after a later fault or repair is a further episode: a sequel.
+//! So is the rest of an access that a later one to the same line has overtaken.
 
 mod wording;
 
@@ -27,8 +28,8 @@ static SEQUEL: EpisodeKind = EpisodeKind::new("delayed access", "delayed accesse
 struct AccessState {
     /// The request, or the start of the rescue.
     first: RecordId,
-    /// Its latest episode.
-    episode: EpisodeId,
+    /// Its latest episode. `None` if its next record begins a sequel.
+    episode: Option<EpisodeId>,
     /// Whether a processor still waits for it.
     is_pending: bool,
     /// The serial number of its latest request that has reached the bus.
@@ -84,6 +85,10 @@ pub(super) struct Episodes {
     last_fault: EpisodeId,
     /// The valid copies.
     copies: BTreeMap<(Rc<str>, NodeId), LineState>,
+    /// Where the step of the latest completed access to each line begins.
+    last_served: BTreeMap<Rc<str>, RecordId>,
+    /// Whether a load has started. Its accesses are only counted, so their order does not matter.
+    has_load: bool,
     hit_count: usize,
     miss_count: usize,
 }
@@ -106,11 +111,12 @@ impl Episodes {
         let pending = &mut self.caches[usize::from(record.node)].pending;
         let is_queued = !pending.is_empty();
         pending.push_back(access);
-        self.accesses.push(AccessState { first: id, episode, is_pending: true, arrived_serial: 0 });
+        self.accesses.push(AccessState { first: id, episode: Some(episode), is_pending: true, arrived_serial: 0 });
         self.progress.insert(episode, Progress { access, was_pending: true, is_queued, ..Progress::default() });
     }
 
     fn on_action(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, action: EpisodeId, log: &mut EpisodeLog) {
+        self.has_load |= matches!(cx.history.action(record), Some(Action::Workload(_)));
         if !matches!(cx.history.action(record), Some(Action::Request(_) | Action::Workload(_))) {
             self.last_fault = action;
         }
@@ -148,13 +154,17 @@ impl Episodes {
                         None => {
                             self.accesses.push(AccessState {
                                 first: id,
-                                episode: 0,
+                                episode: None,
                                 is_pending: false,
                                 arrived_serial: 0,
                             });
                             Some(self.accesses.len() - 1)
                         }
                     });
+                if let (Some(access), Some(start)) = (self.on_bus, &bus.started) {
+                    let last_served = self.last_served.get(&start.line.name).copied();
+                    self.accesses[access].episode.take_if(|episode| Some(log.episode(*episode).first) < last_served);
+                }
             }
             _ => {}
         }
@@ -178,15 +188,16 @@ impl Episodes {
     /// Puts a record into the latest episode of its access, or into a new sequel.
     fn extend(&mut self, access: AccessId, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
         let state = &mut self.accesses[access];
-        if state.episode < self.last_fault || self.progress.get(state.episode).is_none() {
-            state.episode = log.begin(&SEQUEL, id);
-            log.join(state.episode, self.last_fault);
-            log.episode_mut(state.episode).is_trivial = true;
-            self.progress
-                .insert(state.episode, Progress { access, was_pending: state.is_pending, ..Progress::default() });
-        }
-        log.assign(id, Some(state.episode));
-        state.episode
+        let episode = state.episode.filter(|&episode| episode >= self.last_fault).unwrap_or_else(|| {
+            let sequel = log.begin(&SEQUEL, id);
+            log.join(sequel, self.last_fault);
+            log.episode_mut(sequel).is_trivial = true;
+            self.progress.insert(sequel, Progress { access, was_pending: state.is_pending, ..Progress::default() });
+            sequel
+        });
+        state.episode = Some(episode);
+        log.assign(id, state.episode);
+        episode
     }
 
     fn on_send(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, episode: EpisodeId, log: &EpisodeLog) {
@@ -241,6 +252,9 @@ impl Episodes {
             (_, Some(Note::Served(served)), _) => {
                 (progress.reply, state.is_pending) = (Some(id), false);
                 self.caches[usize::from(record.node)].pending.pop_front();
+                if !self.has_load {
+                    self.last_served.insert(Rc::clone(&served.line.name), log.episode(episode).first);
+                }
                 *(if served.hit { &mut self.hit_count } else { &mut self.miss_count }) += 1;
                 log.decide(episode, id);
                 if state.arrived_serial == 0 {

@@ -14,6 +14,18 @@ fn small_runs_are_told_exactly() {
     assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
 }
 
+#[test]
+fn an_overtaken_read_is_told_after_the_write_that_it_sees() {
+    let story = checked_story(&play(
+        r#"{"format":"lightcone/1","lab":"mesi","network":{"delay_ms":2},"acts":[
+        {"at_ms":0,"act":{"link":{"from":"C1","to":"bus","delay_ms":50}}},
+        {"at_ms":1,"act":{"request":{"node":"C1","op":"read","args":{"key":"x"}}}},
+        {"at_ms":2,"act":{"request":{"node":"C2","op":"write","args":{"key":"x","value":7}}}}]}"#,
+    ));
+    let openings: Vec<_> = story.steps[1..].iter().filter_map(|step| step.text.split([',', ':']).next()).collect();
+    assert_eq!(openings, ["C1 starts to read x", "C2 writes x = 7", "C1's read of x = 7 completes"]);
+}
+
 fn check_against_trace(run: &Run) {
     let story = checked_story(run);
     for (id, line) in (0..).zip(trace_lines(run)) {
