@@ -161,8 +161,11 @@ impl Hints {
             DeliveryState::Delayed => (Hue::Grey, "delayed".into(), "Delayed"),
         };
         let sentence = format!("{name} is {state}");
-        let with_queue = format!("Owns {}: {sentence}", short_name(&transition.queue));
-        BandHint::new(hue, &[&with_queue, &sentence, &format!("{name}: {}", word.to_lowercase()), word])
+        let with_queue = format!("{}: {sentence}", short_name(&transition.queue));
+        BandHint::new(
+            hue,
+            &[&format!("Owns {with_queue}"), &with_queue, &sentence, &format!("{name}: {}", word.to_lowercase()), word],
+        )
     }
 
     fn change_track(&mut self, node: NodeId, queue: &Rc<str>) -> &mut Track {
@@ -262,10 +265,16 @@ impl Hints {
             return Some(track.message_band.clone().unwrap_or_else(idle));
         }
         let name = self.name(cx.ctx, *track.copies.first()?);
+        // A single track has no label, so the band names its queue where there is room.
+        let with_queue = |text: &str| format!("{text} in {}", short_name(queue));
         Some(match track.copies.len() {
-            1 => BandHint::new(Hue::Grey, &[&format!("Has a copy of {name}"), "Has a copy", "Copy"]),
+            1 => {
+                let text = format!("Has a copy of {name}");
+                BandHint::new(Hue::Grey, &[&with_queue(&text), &text, "Has a copy", "Copy"])
+            }
             count => {
-                BandHint::new(Hue::Grey, &[&format!("Has copies of {count} messages"), &format!("{count} copies")])
+                let (long, short) = (format!("Has copies of {count} messages"), format!("{count} copies"));
+                BandHint::new(Hue::Grey, &[&with_queue(&long), &with_queue(&short), &short])
             }
         })
     }

@@ -91,6 +91,7 @@ pub(super) enum RedeliveryCause {
 pub(super) enum Fact {
     Queued,
     Retried,
+    AckResent,
     /// A kind of message is lost on its way to the process. The drop's code keeps different reasons apart.
     Lost(&'static str, u8),
     SentToPaused(&'static str),

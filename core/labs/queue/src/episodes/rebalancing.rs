@@ -1,7 +1,7 @@
 //! Takeovers, joins, departures and catching up: which queues and copies move between brokers.
 
 use super::facts::JobId;
-use super::wording::{LISTED_MAX, Sentences, list_names, list_queues};
+use super::wording::{Sentences, list_names, list_queues};
 use super::{Cx, Event, HANDOVER, QueueNarrator, TAKEOVER};
 use crate::note::{ReplyNote, StatusNote};
 use crate::{Id, MemberStatus, Message, Note};
@@ -301,11 +301,6 @@ fn describe_move(cx: &Cx<'_>, moved: &Move, text: &mut Sentences) {
     } else if moved.input.is_none() && moved.is_contested {
         text.add(from, format!("steps down, leaving {queues} to {to}"));
     } else {
-        let (subject, verb) = match moved.queues.len() {
-            1 => (format!("The queue {queues}"), "moves"),
-            2..=LISTED_MAX => (format!("The queues {queues}"), "move"),
-            _ => (capitalised(&queues), "move"),
-        };
-        text.add(&subject, format!("{verb} from {from} to {to}"));
+        text.add(&format!("Ownership of {queues}"), format!("moves from {from} to {to}"));
     }
 }

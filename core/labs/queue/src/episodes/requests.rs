@@ -150,7 +150,8 @@ impl QueueNarrator {
 
     fn observe_ask(&mut self, event: &mut Event<'_>, number: u32, ask: &ClientRequest) {
         if let Some(job) = self.job_of_request(event.record.node, number) {
-            self.tell(event, job, Fact::Retried);
+            let is_ack = matches!(ask, ClientRequest::Ack { .. });
+            self.tell(event, job, if is_ack { Fact::AckResent } else { Fact::Retried });
             return;
         }
         let (node, lane) = (usize::from(event.record.node), usize::from(matches!(ask, ClientRequest::Call { .. })));

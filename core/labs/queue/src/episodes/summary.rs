@@ -69,7 +69,7 @@ fn counter_of(fact: Fact) -> Option<usize> {
         Fact::Abandoned(_) => 11,
         Fact::Deleted(_) => 12,
         Fact::TooFewReplicas => 13,
-        Fact::Retried => 14,
+        Fact::Retried | Fact::AckResent => 14,
         Fact::Lost(..) => 15,
         Fact::Queued => 16,
         _ => return None,
@@ -87,7 +87,9 @@ fn final_state(message: &MessageHistory, log: &EpisodeLog) -> Option<(u8, &'stat
         _ if !message.holders.is_empty() && message.holders.iter().all(is_down) => (6, "only on disks that are down"),
         Some((DeliveryState::InFlight, _)) => (3, "in flight"),
         Some((DeliveryState::Delayed, _)) => (5, "delayed"),
-        _ => (4, "waiting"),
+        _ if message.is_confirmed => (4, "waiting"),
+        _ if message.holders.len() == 1 => (8, "unconfirmed, with only one copy"),
+        _ => (8, "stored but unconfirmed"),
     })
 }
 
@@ -95,7 +97,7 @@ impl QueueNarrator {
     pub(super) fn effect_of(&self, event: &Event<'_>) -> Effect {
         let (cx, record) = (event.cx, event.record);
         let is_broker = usize::from(record.node) < cx.ctx.setup.brokers.count();
-        if let Some(damage) = (record.kind == RecordKind::Crash).then(|| self.crash_damage(cx, record.node)).flatten() {
+        if let Some(damage) = (record.kind == RecordKind::Crash).then(|| self.crash_damage(event)).flatten() {
             return Effect::Always(format!("{} {damage}.", cx.ctx.name(record.node)));
         }
         let owners = || self.describe_owners(cx, event.log).map(|owners| owners + ".").unwrap_or_default();
@@ -103,8 +105,8 @@ impl QueueNarrator {
             RecordKind::Crash | RecordKind::Pause if is_broker => {
                 let owned = self.queues.iter().filter(|(_, ownership)| ownership.serving.contains(&record.node));
                 match list_queues(owned.map(|(queue, _)| queue)).as_str() {
-                    "" => format!("{} was serving no queue.", cx.ctx.name(record.node)),
-                    queues => format!("{} was serving {queues}.", cx.ctx.name(record.node)),
+                    "" => format!("{} owned no queue.", cx.ctx.name(record.node)),
+                    queues => format!("{} was the owner of {queues}.", cx.ctx.name(record.node)),
                 }
             }
             RecordKind::Restart if is_broker => {
@@ -120,7 +122,8 @@ impl QueueNarrator {
         })
     }
 
-    fn crash_damage(&self, cx: &Cx<'_>, node: NodeId) -> Option<String> {
+    fn crash_damage(&self, event: &Event<'_>) -> Option<String> {
+        let (cx, node) = (event.cx, event.record.node);
         let client = &self.clients[usize::from(node)];
         if let Some((_, id, _)) = client.processing {
             return Some(format!("has not acknowledged {}", self.list_messages(cx, &[self.producing_job(id)?])));
@@ -133,12 +136,17 @@ impl QueueNarrator {
         if let Some(job) = accepted.filter(|&job| self.jobs[job].message.holders.is_empty()) {
             return Some(format!("has not finished writing {}", self.list_messages(cx, &[job])));
         }
-        let is_only_here = |job: &JobId| {
+        let is_down = |holder: &NodeId| event.log.faults().status(*holder) == Status::Crashed;
+        let is_stranded = |job: &JobId| {
             let message = &self.jobs[*job].message;
-            message.holders == [node] && !matches!(message.state, Some((DeliveryState::Acked | DeliveryState::Dead, _)))
+            message.holders.contains(&node)
+                && message.holders.iter().all(is_down)
+                && !matches!(message.state, Some((DeliveryState::Acked | DeliveryState::Dead, _)))
         };
-        let jobs: Vec<JobId> = (0..self.jobs.len()).filter(is_only_here).collect();
-        (!jobs.is_empty()).then(|| format!("has the only stored copy of {}", self.list_messages(cx, &jobs)))
+        let jobs: Vec<JobId> = (0..self.jobs.len()).filter(is_stranded).collect();
+        let is_sole_holder = jobs.iter().all(|&job| self.jobs[job].message.holders.len() == 1);
+        let words = if is_sole_holder { "has the only stored" } else { "had the last available" };
+        (!jobs.is_empty()).then(|| format!("{words} copy of {}", self.list_messages(cx, &jobs)))
     }
 
     pub(super) fn summarise(&self, cx: &Cx<'_>, log: &EpisodeLog, episodes: &[EpisodeId]) -> Option<Wording> {
@@ -206,6 +214,6 @@ impl QueueNarrator {
         let predicate = if waiting.len() == 1 { "has an unfinished request" } else { "have unfinished requests" };
         let waiting = (!waiting.is_empty()).then(|| format!("{} {predicate}", list_names(cx, waiting)));
         let rest: Vec<String> = self.describe_owners(cx, log).into_iter().chain(waiting).collect();
-        if rest.is_empty() { states + "." } else { format!("{states}. {}.", rest.join(", and ")) }
+        if rest.is_empty() { states + "." } else { format!("{states}. {}.", rest.join("; ")) }
     }
 }

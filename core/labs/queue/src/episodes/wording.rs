@@ -1,22 +1,23 @@
 //! The sentences about one job.
 
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
-use super::{ACK, CONSUME, CONTROL, Cx, PRODUCE, QueueNarrator};
-use crate::labels::times_text;
+use super::{ACK, CONSUME, CONTROL, Cx, DELIVERY, EXPIRY, PRODUCE, QueueNarrator, REDELIVERY};
 use crate::note::MoveReason;
 use crate::{BrokerReply, ClientRequest, ControlKind, Id, Message, RefusalReason};
-use lightcone_base::format::{capitalised, identifier_to_words};
+use lightcone_base::format::{self, capitalised, identifier_to_words};
 use lightcone_base::json::{Payload, humanize, millis_text};
 use lightcone_lab_common::labels::{short_name, shorten};
 use lightcone_protocol::episodes::{Episode, Wording, count_in_words, join_with_and, loss_reason};
 use lightcone_spec::Values;
-use lightcone_trace::NodeId;
+use lightcone_trace::{NodeId, RecordKind};
 use std::rc::Rc;
 
 /// Longer lists of messages or queues are counted.
-pub(super) const LISTED_MAX: usize = 3;
+const LISTED_MAX: usize = 3;
 /// Further kinds of losses in an episode are counted.
 const LOSSES_TOLD_MAX: usize = 2;
+/// A heading has this much room for a message.
+const HEADING_BODY_CHARS_MAX: usize = 12;
 
 /// Joins consecutive clauses with the same subject into one sentence.
 #[derive(Default)]
@@ -64,9 +65,12 @@ pub(super) fn message_noun(message: &Message) -> &'static str {
     }
 }
 
+fn body_text(body: &Payload) -> String {
+    if body.json().starts_with(['{', '[']) { humanize(body.json()) } else { body.display_text() }
+}
+
 fn quote_body(body: &Payload) -> String {
-    let text = if body.json().starts_with(['{', '[']) { humanize(body.json()) } else { body.display_text() };
-    format!("“{}”", shorten(&text))
+    format!("“{}”", shorten(&body_text(body)))
 }
 
 fn refusal_reason(reason: RefusalReason) -> &'static str {
@@ -117,15 +121,31 @@ impl QueueNarrator {
             writer.introduce(operation);
         }
         writer.add_entries();
-        let heading = match episode.kind {
-            kind if *kind == PRODUCE => "produce",
-            kind if *kind == CONTROL => operation,
-            kind if *kind == CONSUME && facts.has(|fact| fact == Fact::Empty) => "no message",
-            kind if *kind == CONSUME => "consume",
-            kind if *kind == ACK && facts.has(|fact| matches!(fact, Fact::Abandoned(_))) => "failure",
-            kind => kind.singular,
+        Wording::new(self.job_heading(cx, episode, facts), writer.text.finish())
+    }
+
+    /// "Send tea", "Deliver tea", "No message".
+    fn job_heading(&self, cx: &Cx<'_>, episode: &Episode, facts: &JobFacts) -> String {
+        let consumed = facts.entries.iter().rev().find_map(|entry| match entry.fact {
+            Fact::Delivered(id, _) | Fact::AckSent(id) | Fact::Acked(id) | Fact::AckRefused(id, _) => {
+                self.producing_job(id)
+            }
+            _ => None,
+        });
+        let (words, producer) = match episode.kind {
+            kind if *kind == PRODUCE => ("send", Some(facts.job)),
+            kind if *kind == EXPIRY => ("timeout of", Some(facts.job)),
+            kind if *kind == DELIVERY => ("deliver", consumed),
+            kind if *kind == REDELIVERY => ("redeliver", consumed),
+            kind if *kind == CONTROL => (self.operation(cx, facts.job).0, None),
+            kind if *kind == CONSUME && facts.has(|fact| fact == Fact::Empty) => ("no message", None),
+            kind if *kind == ACK && facts.has(|fact| matches!(fact, Fact::Abandoned(_))) => ("failure", None),
+            _ if consumed.is_some() => ("ack", consumed),
+            kind => (kind.singular, None),
         };
-        Wording::new(capitalised(&identifier_to_words(heading)), writer.text.finish())
+        let body = producer.map(|job| body_text(&self.operation(cx, job).1.json("message"))).unwrap_or_default();
+        let body = format::shorten(&body, HEADING_BODY_CHARS_MAX);
+        format!("{} {body}", capitalised(&identifier_to_words(words))).trim_end().into()
     }
 }
 
@@ -221,16 +241,32 @@ impl JobWriter<'_> {
             }
         }
         if other_losses > 0 {
-            self.text.add(&capitalised(&count_in_words(other_losses, "more message is", "more messages are")), "lost");
+            self.text.add(
+                &capitalised(&count_in_words(other_losses, "other transmission is", "other transmissions are")),
+                "lost",
+            );
+        }
+        let copies = entries.iter().filter(|entry| entry.fact == Fact::Stored).count();
+        let is_overdue =
+            self.facts.has(|fact| fact == Fact::Retried) && !self.facts.has(|fact| fact == Fact::Confirmed);
+        if self.is_introduced && is_overdue && copies == 1 && !cx.ctx.setup.shared_storage {
+            self.text
+                .add(&self.narrator.list_messages(cx, &[self.facts.job]), "is still unconfirmed, with only one copy");
         }
     }
 
     fn network_message(&mut self, noun: &str, entry: &Entry) -> String {
         self.last_named = None;
-        let is_among = |retry: &Entry| retry.fact == Fact::Retried && retry.count > 1 && retry.record <= entry.record;
+        let trace = self.cx.history.trace;
+        let record = trace.record(entry.record);
+        let is_earlier_retry =
+            |retry: &Entry| retry.fact == Fact::Retried && retry.count > 1 && retry.record <= entry.record;
         match noun {
-            "request" | "ack" if entry.count == 1 && self.facts.entries.iter().any(is_among) => format!("One {noun}"),
+            "request" if entry.count == 1 && self.facts.entries.iter().any(is_earlier_retry) => format!("One {noun}"),
             "request" | "ack" if self.text.0.is_empty() => format!("{}'s {noun}", self.client),
+            "reply" if entry.count == 1 && record.kind == RecordKind::Drop => {
+                format!("{}'s reply", self.cx.ctx.name(trace.message(record.message).from))
+            }
             "copy" if self.text.0.is_empty() => {
                 format!("The copy of {}", self.narrator.list_messages(self.cx, &[self.facts.job]))
             }
@@ -251,9 +287,13 @@ impl JobWriter<'_> {
             .any(|pair| matches!((pair[0].fact, pair[1].fact), (Fact::AckSent(_), Fact::Acked(_))));
         Some(match entry.fact {
             Fact::Retried => format!("retries{}", repetitions(entry)),
+            Fact::AckResent => format!("resends its ack{}", repetitions(entry)),
             Fact::Unroutable => format!("finds no owner for {client}'s request"),
             Fact::TooFewReplicas => format!("refuses {}, because too few replicas are in sync", self.own_message()),
-            Fact::Duplicate => format!("recognises {} as a duplicate", self.own_message()),
+            Fact::Duplicate => {
+                self.last_named = None;
+                format!("recognises {client}'s request as a duplicate")
+            }
             Fact::Confirmed => format!("confirms {}{to_client}", self.own_message()),
             Fact::Delayed => format!("delays {} by {} ms", self.own_message(), millis_text(self.args.int("delay_ms"))),
             Fact::Empty if self.is_introduced => "has no message ready".into(),
@@ -327,5 +367,9 @@ impl JobWriter<'_> {
 }
 
 fn repetitions(entry: &Entry) -> String {
-    if entry.count == 1 { String::new() } else { format!(" {}", times_text(entry.count)) }
+    match entry.count {
+        1 => String::new(),
+        2 => " twice".into(),
+        count => format!(" {}", count_in_words(count as usize, "", "times")),
+    }
 }

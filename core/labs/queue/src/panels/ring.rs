@@ -1,7 +1,7 @@
 //! The ring panel: virtual nodes, queue positions, and the arcs that move when a broker joins or leaves.
 
 use super::{live_count_on_disk, merged_messages, names_or_dash, newest_membership};
-use crate::members::{MemberStatus, Rings};
+use crate::members::{MemberStatus, MembershipTable, Rings};
 use crate::{Ctx, Queue, Ring, as_broker};
 use lightcone_lab_common::labels::shorten;
 use lightcone_protocol::ProcessView;
@@ -36,11 +36,40 @@ pub(crate) fn serving_brokers(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], q
     ctx.setup.brokers.all().filter(serves).collect()
 }
 
+/// The ring for the page, which calls the first broker of a walk the owner.
+///
+/// A crashed broker is named as down, and passed over once another one serves its queue.
+pub(super) fn view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+    let mut panel = panel(ctx, processes);
+    let Panel::Ring { members, keys, .. } = &mut panel else { return panel };
+    let is_down = |broker: NodeId| processes[usize::from(broker)].state.is_none();
+    if !ctx.setup.brokers.all().any(is_down) {
+        return panel;
+    }
+    let table = newest_membership(ctx, processes);
+    let (ring, drawn) = (Rings::from_table(ctx, table).current, drawn_brokers(ctx, table));
+    for (member, &broker) in members.iter_mut().zip(&drawn).filter(|(_, broker)| is_down(**broker)) {
+        member.name += " (down)";
+        member.says = table.status(broker).name().into();
+    }
+    for (key, queue) in keys.iter_mut().zip(queue_names(processes)) {
+        let position = ring.position(&queue);
+        if ring.owner(position).is_some_and(is_down) && !serving_brokers(ctx, processes, &queue).is_empty() {
+            key.walk = walk(ctx, &drawn, ring.points_from(position).filter(|(_, broker)| !is_down(*broker)));
+        }
+    }
+    panel
+}
+
+/// A joining broker's points are already drawn, in a pale colour, to show which arcs will move.
+fn drawn_brokers(ctx: &Ctx, table: &MembershipTable) -> Vec<NodeId> {
+    ctx.setup.brokers.all().filter(|b| table.status(*b) != MemberStatus::Out).collect()
+}
+
 pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let table = newest_membership(ctx, processes);
     let rings = Rings::from_table(ctx, table);
-    // A joining broker's points are already drawn, in a pale colour, to show which arcs will move.
-    let drawn: Vec<NodeId> = ctx.setup.brokers.all().filter(|b| table.status(*b) != MemberStatus::Out).collect();
+    let drawn = drawn_brokers(ctx, table);
     let shares: BTreeMap<NodeId, u64> = rings.current.shares_ppm().into_iter().collect();
     let member = |b: &NodeId| {
         let up = processes[usize::from(*b)].state.is_some();
@@ -105,6 +134,18 @@ fn describe_ring(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], rings: &Rings)
     description
 }
 
+/// The first distinct brokers at these points, one for each replica.
+fn walk(ctx: &Ctx, drawn: &[NodeId], points: impl Iterator<Item = (u64, NodeId)>) -> Vec<(u16, RingPosition)> {
+    let mut walk: Vec<(u16, RingPosition)> = Vec::new();
+    for (point, broker) in points {
+        let Some(member) = drawn.iter().position(|b| *b == broker).map(|i| i as u16) else { continue };
+        if walk.len() < ctx.setup.replicas && walk.iter().all(|(listed, _)| *listed != member) {
+            walk.push((member, drawing_position(point)));
+        }
+    }
+    walk
+}
+
 fn queue_marker(
     ctx: &Ctx,
     processes: &[ProcessView<'_, Queue>],
@@ -113,13 +154,7 @@ fn queue_marker(
     queue: &Rc<str>,
 ) -> RingKey {
     let position = ring.position(queue);
-    let mut walk: Vec<(u16, RingPosition)> = Vec::new();
-    for (point, broker) in ring.points_from(position) {
-        let Some(member) = drawn.iter().position(|b| *b == broker).map(|i| i as u16) else { continue };
-        if walk.len() < ctx.setup.replicas && walk.iter().all(|(listed, _)| *listed != member) {
-            walk.push((member, drawing_position(point)));
-        }
-    }
+    let walk = walk(ctx, drawn, ring.points_from(position));
     let servers = serving_brokers(ctx, processes, queue);
     let first = walk.first().map(|(member, _)| drawn[usize::from(*member)]);
     let mark = match servers.as_slice() {

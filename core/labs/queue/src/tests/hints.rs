@@ -48,5 +48,5 @@ fn a_track_follows_one_queue() {
         bands("owner-crash-before", 1, "orders"),
         "Owns orders | Owns orders: tea is ready | - | Catching up | - | Owns orders"
     );
-    assert_eq!(bands("join", 3, "carts"), "Joining | Has a copy of for carts | Owns carts");
+    assert_eq!(bands("join", 3, "carts"), "Joining | Has a copy of for carts in carts | Owns carts");
 }

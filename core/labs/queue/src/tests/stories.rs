@@ -7,17 +7,53 @@ use crate::spec::SPEC;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_spec::Setup;
-use lightcone_test_support::scaled_cases;
 use lightcone_test_support::stories::{checked_story, story_text};
+use lightcone_test_support::{scaled_cases, valid_scenario};
 use lightcone_trace::RecordKind;
-use serde_json::Value;
+use lightcone_trace::frame::Panel;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 #[test]
 fn stories_of_faults_and_ring_changes() {
     let story = |id| story_text(&run(scenario(id)));
-    let stories = ["consumer-crash", "owner-crash-before", "partition", "comeback", "poison", "join"].map(story);
+    let stories =
+        ["consumer-crash", "owner-crash-before", "partition", "comeback", "poison", "join", "minority"].map(story);
     lightcone_test_support::assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
+}
+
+/// Produces "tea", whose owner is b2, and then crashes some brokers.
+fn run_with_crashes(brokers: &[&str], loss: f32, until_ms: u32) -> Run {
+    let crashes = brokers.iter().map(|node| json!({"at_ms": 300, "act": {"crash": {"node": node}}}));
+    let request =
+        |at_ms, node, op, args| json!({"at_ms": at_ms, "act": {"request": {"node": node, "op": op, "args": args}}});
+    let mut actions = vec![request(100, "p1", "produce", json!({"queue": "orders", "message": "tea"}))];
+    actions.extend(crashes);
+    actions.push(request(310, "p1", "produce", json!({"queue": "orders", "message": "rice"})));
+    actions.push(request(320, "w1", "drain", json!({"queue": "orders"})));
+    let scenario = json!({
+        "format": "lightcone/1", "lab": "queue", "network": {"loss": loss}, "acts": actions, "until_ms": until_ms
+    });
+    run(valid_scenario(crate::parse, &scenario.to_string()))
+}
+
+#[test]
+fn stories_of_lost_replicas_and_lost_transmissions() {
+    let runs = [run_with_crashes(&["b2", "b3"], 0.0, 1200), run_with_crashes(&[], 0.25, 2000)];
+    let stories = runs.each_ref().map(story_text);
+    lightcone_test_support::assert_golden(env!("CARGO_MANIFEST_DIR"), "stories-losses", &stories.join("\n"));
+}
+
+#[test]
+fn the_ring_view_calls_a_crashed_owner_down_until_the_takeover() {
+    let holders = |panels: Vec<Panel>| {
+        let Panel::Ring { members, keys, .. } = &panels[0] else { panic!("the ring comes first") };
+        keys[0].walk.iter().map(|(member, _)| members[usize::from(*member)].name.clone()).collect::<Vec<_>>()
+    };
+    let [before, after] = [350, 1200].map(|until_ms| run_with_crashes(&["b2"], 0.0, until_ms));
+    assert_eq!(holders(before.views()), ["b2 (down)", "b3"]);
+    assert_eq!(holders(after.views()), ["b3", "b1"]);
+    assert_eq!(holders(after.panels()), ["b2", "b3"]);
 }
 
 fn check_facts(run: &Run) {
