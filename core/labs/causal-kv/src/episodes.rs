@@ -159,7 +159,7 @@ impl Episodes {
 
 impl Narrator<CausalKv> for Episodes {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        self.tracker.observe(cx.history.trace, id, record, log);
+        self.tracker.observe(cx, id, record, log);
         match record.kind {
             RecordKind::Request => self.observe_request(cx, id, record, log),
             RecordKind::Send | RecordKind::Receive | RecordKind::Drop => self.observe_message(cx, id, record, log),
@@ -189,7 +189,9 @@ impl Narrator<CausalKv> for Episodes {
         let if_dropped =
             if cx.ctx.setup.no_anti_entropy { "Nobody sends it again." } else { "Anti-entropy has to make up for it." };
         let own = self.describe_fault(cx, log.episode(action).first).filter(|_| !has_sequel);
-        own.or_else(|| self.writer(cx).describe_effect(log, action, has_sequel, if_dropped))
+        own.or_else(|| {
+            self.writer(cx).describe_effect(log, action, has_sequel, [if_dropped, "No write is applied twice."])
+        })
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {

@@ -68,6 +68,16 @@ impl Episodes {
         Some(())
     }
 
+    /// Names the previous multicast if the two are concurrent, which explains different orders of delivery.
+    fn concurrency_remark(&self, cx: &Cx<'_>, send: &Record) -> Option<String> {
+        let message = message_of(cx, send)?;
+        let item = self.tracker.find(message.id())?.checked_sub(1)?;
+        let previous = message_of(cx, cx.history.trace.record(self.tracker.item(item).record))?;
+        let is_unaware = |a: &Message, b: &Message| b.is_multicast() && a.timestamp[usize::from(b.origin)] < b.seq();
+        let is_concurrent = is_unaware(message, previous) && is_unaware(previous, message);
+        is_concurrent.then(|| format!(", concurrently with {}", self.writer(cx).item(item)))
+    }
+
     /// What the oldest message in a process's buffer waits for.
     fn current_blocker(&self, cx: &Cx<'_>, node: NodeId) -> Option<Blocker> {
         let trace = cx.history.trace;
@@ -79,7 +89,7 @@ impl Episodes {
 
 impl Narrator<CausalMulticast> for Episodes {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        self.tracker.observe(cx.history.trace, id, record, log);
+        self.tracker.observe(cx, id, record, log);
         if record.kind == RecordKind::Request {
             self.tracker.begin_request(ItemTracker::kind_of(cx.history.request(record)), id, record, log);
         } else if record.kind != RecordKind::Link {
@@ -89,7 +99,9 @@ impl Narrator<CausalMulticast> for Episodes {
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
         self.writer(cx).describe(log, episode, &|record| match cx.history.note(record) {
-            Some(note) if record.kind != RecordKind::Local => vector_remark(" with", &note.after),
+            Some(note) if record.kind != RecordKind::Local => {
+                vector_remark(" with", &note.after) + &self.concurrency_remark(cx, record).unwrap_or_default()
+            }
             Some(note) if note.before != note.after => ", and wrongly counts it as a multicast".into(),
             _ => ", which does not change its vector".into(),
         })
@@ -100,7 +112,7 @@ impl Narrator<CausalMulticast> for Episodes {
     }
 
     fn describe_effect(&self, cx: &Cx<'_>, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
-        self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::after_drop(!cx.ctx.setup.raw_links))
+        self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::link_effects(!cx.ctx.setup.raw_links))
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {

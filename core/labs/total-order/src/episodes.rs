@@ -175,7 +175,7 @@ fn describe_dependence(cx: &Cx<'_>, fault: &Record) -> Option<&'static str> {
 
 impl Narrator<TotalOrder> for Episodes {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        self.tracker.observe(cx.history.trace, id, record, log);
+        self.tracker.observe(cx, id, record, log);
         if record.kind == RecordKind::Request {
             self.tracker.begin_request(ItemTracker::kind_of(cx.history.request(record)), id, record, log);
         } else if record.kind != RecordKind::Link {
@@ -198,7 +198,7 @@ impl Narrator<TotalOrder> for Episodes {
 
     fn describe_effect(&self, cx: &Cx<'_>, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
         let effect =
-            self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::after_drop(!cx.ctx.setup.raw_links));
+            self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::link_effects(!cx.ctx.setup.raw_links));
         effect.or_else(|| describe_dependence(cx, cx.history.trace.record(log.episode(action).first)).map(String::from))
     }
 

@@ -13,6 +13,7 @@ use lightcone_lab_common::episodes::{
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and};
+use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
@@ -90,18 +91,24 @@ impl Episodes {
         sentences(&[overtaken.unwrap_or_default(), learned, again.unwrap_or_default()])
     }
 
-    /// The messages that have waited for a process.
+    /// The messages that have waited for a process, or been rescheduled.
     fn describe_catch_up(&self, cx: &Cx<'_>, facts: &[Fact]) -> Wording {
+        let writer = self.writer(cx);
         let describe = |node: NodeId| {
             let arrivals = facts.iter().filter(|fact| fact.node == node);
             let clock = self.clock(cx, node, arrivals.clone().next_back()?.record);
-            let items = self.writer(cx).items(&arrivals.map(|fact| fact.item).collect::<Vec<_>>());
+            let name = |fact: &Fact| match self.overtakers.get(&fact.record) {
+                _ if fact.kind == FactKind::Duplicate => format!("{} again", writer.item(fact.item)),
+                Some(&other) => format!("{} (overtaken by {})", writer.item(fact.item), writer.item(other)),
+                None => writer.item(fact.item),
+            };
+            let items = short_list(&mut arrivals.collect::<Vec<_>>().into_iter().map(name));
             Some(format!("{} receives {items}{}.", cx.ctx.name(node), vector_remark(NEW_CLOCK, clock)))
         };
-        Wording::new("Backlog", sentences(&self.tracker.group().iter().filter_map(describe).collect::<Vec<_>>()))
+        Wording::new("Arrival", sentences(&self.tracker.group().iter().filter_map(describe).collect::<Vec<_>>()))
     }
 
-    fn describe_totals(&self, cx: &Cx<'_>) -> String {
+    fn describe_totals(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
         let (sent, writer) = (self.message_count as usize, self.writer(cx));
         let received: usize = self.tracker.items().iter().map(|item| item.received.len()).sum();
         let mut text = match sent {
@@ -125,8 +132,18 @@ impl Episodes {
         if !lost.is_empty() {
             text += &format!("; {} {} lost", short_list(&mut lost.iter().map(name)), agree(lost.len(), "was", "were"));
         }
-        if sent > received + lost.len() {
-            text += &format!("; {} still on the way", count_in_words(sent - received - lost.len(), "is", "are"));
+        let is_waiting = |&message: &MessageId| {
+            let to = cx.history.trace.message(message).to;
+            log.faults().status(to) == Status::Paused
+                && !self.tracker.is_lost(message)
+                && self.tracker.item_of(message).is_some_and(|item| !self.tracker.item(item).received.contains(to))
+        };
+        let waiting = (0..self.message_count).filter(is_waiting).count();
+        let in_flight = sent.saturating_sub(received + lost.len() + waiting);
+        for (count, state) in [(waiting, "waiting for a paused process"), (in_flight, "still on the way")] {
+            if count > 0 {
+                text += &format!("; {} {state}", count_in_words(count, "is", "are"));
+            }
         }
         text + "."
     }
@@ -156,7 +173,7 @@ fn describe_news(cx: &Cx<'_>, arrival: &Fact) -> String {
 impl Narrator<VectorClocks> for Episodes {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
         let (trace, node) = (cx.history.trace, usize::from(record.node));
-        self.tracker.observe(trace, id, record, log);
+        self.tracker.observe(cx, id, record, log);
         match record.kind {
             RecordKind::Request => {
                 self.tracker.begin_request(ItemTracker::kind_of(cx.history.request(record)), id, record, log);
@@ -205,7 +222,7 @@ impl Narrator<VectorClocks> for Episodes {
                 Some(format!("Its clock is unchanged{}.", vector_remark(" at", self.clock(cx, record.node, id))))
             }
             RecordKind::Heal => Some("New messages get across, but nothing is resent.".into()),
-            _ => self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::after_drop(false)),
+            _ => self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::link_effects(false)),
         }
     }
 
@@ -213,8 +230,8 @@ impl Narrator<VectorClocks> for Episodes {
         Some(self.writer(cx).item(self.tracker.item_of(message)?))
     }
 
-    fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {
-        let (totals, group) = (self.describe_totals(cx), self.tracker.group());
+    fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
+        let (totals, group) = (self.describe_totals(cx, log), self.tracker.group());
         if group.len() > CLOCKS_TOLD_MAX {
             return totals;
         }

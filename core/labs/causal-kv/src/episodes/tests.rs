@@ -50,6 +50,19 @@ fn a_retry_is_told_after_the_restart() {
     );
 }
 
+#[test]
+fn a_write_without_an_answer_may_have_taken_effect() {
+    assert_story(
+        "unanswered",
+        "{}",
+        &[
+            (1, r#"{"link":{"from":"node1","to":"client1","blocked":true}}"#),
+            (5, &request("client1", "delete", "node1", "")),
+            (7, r#"{"message":{"from":"client1","to":"node1","n":1,"duplicate":true}}"#),
+        ],
+    );
+}
+
 /// Compares a step's text with its records. Returns the claim that is wrong or missing.
 fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
     // A conflict's step takes the record at which it is found.

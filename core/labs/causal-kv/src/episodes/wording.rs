@@ -111,7 +111,9 @@ impl Episodes {
         match reply.map(|reply| &reply.outcome) {
             Some(None) => {
                 heading = "No answer".into();
-                texts.push(format!("{client} gets no answer from {node}, and gives up {request}."));
+                texts.push(format!("{client} gets no answer from {node}, and gives up on {request}."));
+                let is_write = matches!(operation, ClientRequest::Put { .. } | ClientRequest::Delete { .. });
+                texts.extend(is_write.then(|| "It cannot tell whether the write took effect.".into()));
             }
             Some(Some(Outcome::Missing(_))) => {
                 heading = "Refusal".into();
@@ -234,7 +236,7 @@ impl Episodes {
         }
         let describe = |version: &Version| match version.value {
             Some(_) => format_write(version, Quoting::On),
-            None => format!("no value for {}", short_name(&version.key)),
+            None => format!("a tombstone for {}", short_name(&version.key)),
         };
         winners.into_values().filter_map(|winner| self.version(cx, self.tracker.find(winner)?)).map(describe).collect()
     }

@@ -51,6 +51,20 @@ fn the_outcome_names_the_missing_dependency() {
     );
 }
 
+#[test]
+fn an_overtaken_multicast_arrives_in_a_later_step() {
+    assert_story(
+        "overtaken",
+        "{}",
+        &[
+            (1, r#"{"link":{"from":"P1","to":"P3","delay_ms":80}}"#),
+            (5, &multicast("P1", "A")),
+            (30, &multicast("P2", "B")),
+            (31, &multicast("P3", "C")),
+        ],
+    );
+}
+
 /// Compares a step's text with its records. Returns the claim that is wrong or missing.
 fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
     for sentence in text.split(". ").filter(|sentence| !sentence.contains("which")) {

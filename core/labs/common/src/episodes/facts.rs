@@ -67,7 +67,10 @@ pub struct TrackedItem {
     pub(super) episode: EpisodeId,
     /// Its own episode, or the latest catch-up that has moved it on.
     pub(super) latest_episode: EpisodeId,
-    pub(super) has_loss: bool,
+    /// Whether one of its messages has been lost or rescheduled.
+    pub(super) is_disrupted: bool,
+    /// The processes that hold another item back for it.
+    pub(super) awaited_by: NodeSet,
     /// The recipients that are down or cut off when it is sent.
     pub(super) unreachable: NodeSet,
 }
@@ -107,6 +110,8 @@ pub enum Route {
     Direct,
     /// It has waited at a paused process, or behind another message on its link.
     Waited,
+    /// It has been rescheduled, or overtaken by an item that depends on it.
+    Late,
     Resent,
     AntiEntropy,
 }

@@ -2,7 +2,7 @@
 
 use super::NodeSet;
 use lightcone_base::clock::format_vector;
-use lightcone_base::format::{quoted, with_thousands};
+use lightcone_base::format::with_thousands;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_trace::NodeId;
 
@@ -27,7 +27,7 @@ pub fn name_in_sentence(name: &str) -> String {
     match name.as_bytes() {
         [] => "an empty message".into(),
         [letter, digits @ ..] if letter.is_ascii_alphabetic() && digits.iter().all(u8::is_ascii_digit) => name.into(),
-        _ => quoted(name),
+        _ => format!("“{name}”"),
     }
 }
 

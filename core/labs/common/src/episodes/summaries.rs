@@ -1,6 +1,6 @@
 //! Words for repetitions, for the effects of faults, and for the end of a run.
 
-use super::writer::GROUPS_MAX;
+use super::writer::{GROUPS_MAX, ITEMS_NAMED_MAX};
 use super::{
     Blocker, CATCH_UP, Fact, FactKind, ItemIndex, ItemWriter, MESSAGE, NodeSet, agree, group_nodes, sentences,
 };
@@ -19,6 +19,7 @@ impl ItemWriter<'_> {
         let kind = log.episode(episodes[0]).kind;
         let is_done_on_receipt = self.words.item == "message" || *kind == MESSAGE && self.words.is_total_order();
         let [mut complete, mut deliveries, mut losses, mut holds, mut duplicates, mut redeliveries] = [0; 6];
+        let mut incomplete = 0;
         for &episode in episodes {
             let mut own_deliveries = 0;
             for fact in self.tracker.facts_backwards(episode) {
@@ -29,7 +30,8 @@ impl ItemWriter<'_> {
                         deliveries += 1;
                         own_deliveries += usize::from(item.episode == episode);
                     }
-                    FactKind::Created => complete += usize::from(own_deliveries == item.recipients.len()),
+                    FactKind::Created if own_deliveries == item.recipients.len() => complete += 1,
+                    FactKind::Created => incomplete += 1,
                     FactKind::Lost | FactKind::ControlLost => losses += 1,
                     FactKind::Held(_) if !self.words.is_total_order() => holds += 1,
                     FactKind::Duplicate => duplicates += 1,
@@ -62,24 +64,26 @@ impl ItemWriter<'_> {
         } else {
             " everywhere"
         };
+        let time = if is_done_on_receipt { "" } else { " at first" };
         if complete == episodes.len() {
             text += &format!(" All are {participle}{place}.");
-        } else if complete > 0 {
-            let start = if is_done_on_receipt { "Only" } else { "At first, only" };
+        } else if incomplete == episodes.len() {
+            text += &format!(" None is {participle}{place}{time}.");
+        } else if incomplete > 0 {
             let noun = if *kind == MESSAGE { "message" } else { self.words.item };
-            let subject = count_in_words(complete, &format!("{noun} is"), &format!("{noun}s are"));
-            text += &format!(" {start} {subject} {participle}{place}.");
+            let subject = capitalised(&count_in_words(incomplete, &format!("{noun} is"), &format!("{noun}s are")));
+            text += &format!(" {subject} not {participle}{place}{time}.");
         }
         Wording::new(number(kind.plural), text)
     }
 
-    /// What a fault destroys in flight, or what is missing after a repair. `if_dropped` follows a dropped message.
+    /// What a fault destroys in flight, or what is missing after a repair.
     pub fn describe_effect(
         &self,
         log: &EpisodeLog,
         action: EpisodeId,
         has_sequel: bool,
-        if_dropped: &str,
+        [if_dropped, if_duplicated]: [&str; 2],
     ) -> Option<String> {
         let (record, facts) = (self.trace.record(log.episode(action).first), self.tracker.facts(action));
         let lagging = self.tracker.lagging.get(&action).copied().unwrap_or_default();
@@ -88,6 +92,7 @@ impl ItemWriter<'_> {
             _ if has_sequel => return None,
             RecordKind::Drop if facts.is_empty() => format!("No further {noun} goes missing."),
             RecordKind::Drop => if_dropped.into(),
+            RecordKind::Act if self.tracker.duplications.contains(&log.episode(action).first) => if_duplicated.into(),
             RecordKind::Crash | RecordKind::Partition if !facts.is_empty() => {
                 let groups = self.group_by_items(&facts, &|kind| kind == FactKind::Lost);
                 let copies = (!groups.is_empty()).then(|| self.places(&groups, "on the way to"));
@@ -106,9 +111,13 @@ impl ItemWriter<'_> {
         })
     }
 
-    /// What follows a dropped message, with or without the reliable link layer.
-    pub fn after_drop(has_reliable_links: bool) -> &'static str {
-        if has_reliable_links { "The link resends it until it is acknowledged." } else { "Nobody sends it again." }
+    /// What follows a dropped and a duplicated message, with or without the reliable link layer.
+    pub fn link_effects(has_reliable_links: bool) -> [&'static str; 2] {
+        if has_reliable_links {
+            ["The sender has to retransmit it.", "The link layer discards duplicates."]
+        } else {
+            ["Nobody sends it again.", "The link does not discard duplicates."]
+        }
     }
 
     /// Who has delivered what in which order, and [what is outstanding](Self::describe_backlog).
@@ -125,7 +134,13 @@ impl ItemWriter<'_> {
         let count = self.tracker.items().len();
         let delivered = match (&groups[..], difference) {
             ([], _) => "Nothing has been delivered.".into(),
+            ([(nodes, items)], _) if items.len() > ITEMS_NAMED_MAX && nodes.len() > 1 => {
+                format!("{clauses}, in the same order.")
+            }
             ([(nodes, items)], _) if items.len() > 1 && nodes.len() > 1 => format!("{clauses}, in this order."),
+            (_, Some(index)) if self.words.is_total_order() && count > ITEMS_NAMED_MAX => {
+                format!("The orders differ at no. {}.", index + 1)
+            }
             (_, Some(index)) if self.words.is_total_order() => {
                 format!("The orders differ at no. {}: {clauses}.", index + 1)
             }

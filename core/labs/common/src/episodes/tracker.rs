@@ -5,9 +5,11 @@ use super::{
 };
 use crate::held_back::ItemId;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap};
+use lightcone_protocol::{CheckContext, Protocol};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{
-    DropReason, MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction, Trace, drop_reason,
+    Action, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, Record, RecordId, RecordKind,
+    RequestAction, Trace, drop_reason,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -45,6 +47,10 @@ pub struct ItemTracker {
     pub(super) processes: Vec<ProcessState>,
     /// The processes that lack an item at the time of a repair.
     pub(super) lagging: BTreeMap<EpisodeId, NodeSet>,
+    /// The records of the actions that duplicate a message.
+    pub(super) duplications: BTreeSet<RecordId>,
+    /// The new arrival times of rescheduled messages.
+    rescheduled_us: BTreeMap<MessageId, u64>,
     items: Vec<TrackedItem>,
     indices: BTreeMap<ItemId, ItemIndex>,
     messages: Vec<MessageState>,
@@ -109,11 +115,12 @@ impl ItemTracker {
     }
 
     /// Whether a message's receiver is paused when it is due.
-    pub fn meets_pause(&self, trace: &Trace, message: MessageId) -> bool {
-        let message = trace.message(message);
+    pub fn meets_pause(&self, trace: &Trace, id: MessageId) -> bool {
+        let message = trace.message(id);
+        let due_us = self.rescheduled_us.get(&id).unwrap_or(&message.due_us);
         let pauses = &self.processes[usize::from(message.to)].pauses_us;
-        let next = pauses.partition_point(|pause| *pause.end() < message.due_us);
-        pauses.get(next).is_some_and(|pause| pause.contains(&message.due_us))
+        let next = pauses.partition_point(|pause| pause.end() < due_us);
+        pauses.get(next).is_some_and(|pause| pause.contains(due_us))
     }
 
     /// The restart or resumption of a record's process, if it is at the same instant.
@@ -157,7 +164,41 @@ impl ItemTracker {
     }
 
     /// Follows faults, and the messages of known items. Call it for each record, before the other methods.
-    pub fn observe(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+    pub fn observe<P: Protocol>(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
+        let trace = cx.history.trace;
+        if record.kind != RecordKind::Act {
+            return self.observe_event(trace, id, record, log);
+        }
+        match cx.history.action(record) {
+            Some(&Action::Message { which, surgery: MessageChange::DeliverIn(us) }) => {
+                self.reschedule(trace, which, record.at_us + us);
+            }
+            Some(Action::Message { surgery: MessageChange::Duplicate, .. }) => drop(self.duplications.insert(id)),
+            _ => {}
+        }
+    }
+
+    fn reschedule(&mut self, trace: &Trace, selector: MessageSelector, due_us: u64) -> Option<()> {
+        let message = match selector {
+            MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
+            MessageSelector::OnLink { from, to, n } => (0..self.messages.len() as MessageId).rfind(|&id| {
+                let message = trace.message(id);
+                (message.from, message.to, message.n) == (from, to, n)
+            })?,
+        };
+        self.rescheduled_us.insert(message, due_us);
+        let item = self.item_of(message)?;
+        self.items[item as usize].is_disrupted = true;
+        Some(())
+    }
+
+    fn observe_event(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
         if matches!(record.kind, RecordKind::Crash | RecordKind::Pause | RecordKind::Partition) {
             self.latest_fault = log.owner(id);
         }
@@ -207,10 +248,14 @@ impl ItemTracker {
         let Some(state) = self.messages.get_mut(record.message as usize) else { return };
         let Some(item) = state.item.filter(|_| !state.is_lost && !state.is_received) else { return };
         state.is_lost = true;
+        // The message has reached its receiver's link layer. Only a retransmission is lost.
+        if state.is_out_of_order {
+            return;
+        }
         let message = trace.message(record.message);
         let kind = if state.is_control { FactKind::ControlLost } else { FactKind::Lost };
         let fact = Fact { kind, item, node: message.to, record: id };
-        self.items[item as usize].has_loss = true;
+        self.items[item as usize].is_disrupted = true;
         let fault = log.current_action().filter(|&action| {
             let first = log.episode(action).first;
             let fault = trace.record(first);
@@ -241,11 +286,15 @@ impl ItemTracker {
         self.messages[record.message as usize].is_received = true;
         let arrival = Some((trace.message(record.message).from, record.at_us));
         let is_recovering = self.recovery_at(record).is_some();
+        let is_awaited = self.item(item).awaited_by.without(self.item(item).received).contains(record.node);
         let late_arrival = &mut self.processes[usize::from(record.node)].late_arrival;
-        let route = if state.is_resent {
+        let was_buffered = state.is_out_of_order && *late_arrival == arrival;
+        let route = if state.is_resent && !was_buffered {
             Route::Resent
-        } else if is_recovering || state.is_out_of_order && *late_arrival == arrival {
+        } else if is_recovering || was_buffered {
             Route::Waited
+        } else if is_awaited || self.rescheduled_us.contains_key(&record.message) {
+            Route::Late
         } else {
             Route::Direct
         };
@@ -302,7 +351,8 @@ impl ItemTracker {
             send: None,
             episode,
             latest_episode: episode,
-            has_loss: false,
+            is_disrupted: false,
+            awaited_by: NodeSet::default(),
             unreachable: NodeSet::default(),
         });
         self.indices.extend(item_id.map(|item_id| (item_id, item)));
@@ -380,6 +430,11 @@ impl ItemTracker {
         if received.without(delivered).contains(node) {
             self.processes[usize::from(node)].held.insert(item);
             self.add_fact(latest_episode, Fact { kind: FactKind::Held(blocker), item, node, record: id });
+            if let Blocker::Dependencies { first, last, .. } = blocker {
+                for dependency in [self.find(first), self.find(last)].into_iter().flatten() {
+                    self.items[dependency as usize].awaited_by.insert(node);
+                }
+            }
         }
     }
 
@@ -399,7 +454,8 @@ impl ItemTracker {
         let mut episode = self.advance(item, self.is_overdue(item, record), id, log);
         let tracked = &mut self.items[item as usize];
         // What a loss has stopped may also be released by the messages of a later item.
-        let was_stuck = episode == tracked.episode && (tracked.has_loss || self.releasing_input == Some(record.cause));
+        let was_stuck =
+            episode == tracked.episode && (tracked.is_disrupted || self.releasing_input == Some(record.cause));
         if let Some(later) = trigger.filter(|&trigger| was_stuck && trigger > episode) {
             (episode, self.releasing_input) = (later, Some(record.cause));
         }

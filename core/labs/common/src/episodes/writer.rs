@@ -14,11 +14,16 @@ use std::fmt;
 /// If processes differ in more ways than this, a sentence leaves out the differences.
 pub(super) const GROUPS_MAX: usize = 3;
 
+/// More items than this are only counted.
+pub(super) const ITEMS_NAMED_MAX: usize = 9;
+
 /// A lab's words.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Vocabulary {
     pub(super) item: &'static str,
+    /// A plural that also covers direct messages.
+    items: &'static str,
     /// The singular, the plural and the participle.
     pub(super) deliver: [&'static str; 3],
     /// The name of a control message. Only a total order has them.
@@ -27,11 +32,15 @@ pub struct Vocabulary {
 
 impl Vocabulary {
     pub const MESSAGES: Vocabulary =
-        Vocabulary { item: "message", deliver: ["receives", "receive", "received"], control: None };
-    pub const MULTICASTS: Vocabulary =
-        Vocabulary { item: "multicast", deliver: ["delivers", "deliver", "delivered"], control: None };
+        Vocabulary { item: "message", items: "messages", deliver: ["receives", "receive", "received"], control: None };
+    pub const MULTICASTS: Vocabulary = Vocabulary {
+        item: "multicast",
+        items: "messages",
+        deliver: ["delivers", "deliver", "delivered"],
+        control: None,
+    };
     pub const WRITES: Vocabulary =
-        Vocabulary { item: "write", deliver: ["applies", "apply", "applied"], control: None };
+        Vocabulary { item: "write", items: "writes", deliver: ["applies", "apply", "applied"], control: None };
 
     pub const fn totally_ordered_by(control: &'static str) -> Vocabulary {
         Vocabulary { control: Some(control), ..Vocabulary::MULTICASTS }
@@ -106,6 +115,9 @@ impl<'a> ItemWriter<'a> {
     }
 
     pub fn items(&self, items: &[ItemIndex]) -> String {
+        if items.len() > ITEMS_NAMED_MAX {
+            return count_in_words(items.len(), "", self.words.items);
+        }
         short_list(&mut items.iter().map(|&item| self.item(item)))
     }
 
@@ -184,8 +196,11 @@ impl<'a> ItemWriter<'a> {
         let repaired = nodes_with(&own, |kind| kind == FactKind::Received(Route::AntiEntropy));
         let mut texts = vec![self.describe_losses(&own), self.describe_absences(created, &own)];
         texts.extend((!repaired.is_empty()).then(|| format!("Anti-entropy brings it to {}.", self.names(repaired))));
+        // After a lost acknowledgement, "it" would mean that.
+        let is_ambiguous = own.iter().any(|fact| fact.kind == FactKind::ControlLost);
+        let object = if is_ambiguous { self.item(created.item) } else { "it".into() };
         texts.extend([
-            self.describe_holds(&own, "it back"),
+            self.describe_holds(&own, &format!("{object} back")),
             self.describe_positions(&own),
             self.describe_releases(&others),
             self.describe_redeliveries(facts),
@@ -241,10 +256,10 @@ impl<'a> ItemWriter<'a> {
                 }
                 _ => self.name_controls(&controls),
             };
-            let (verb, other_verb) = (agree(copies.len(), "is", "are"), agree(controls.len(), "is", "are"));
+            let verb = agree(copies.len(), "is", "are");
             match (subject.map(|subject| capitalised(&subject)), others.unwrap_or_default()) {
                 (Some(subject), _) if controls.is_empty() => format!("{subject} {verb} lost {reason}."),
-                (Some(subject), others) => format!("{subject} {verb} lost {reason}, as {other_verb} {others}."),
+                (Some(subject), others) => format!("{subject} and {others} are lost {reason}."),
                 (None, others) if controls.len() == 1 => format!("{others} is lost {reason}."),
                 (None, others) => format!("{} are lost {reason}.", capitalised(&others)),
             }
@@ -270,11 +285,13 @@ impl<'a> ItemWriter<'a> {
         let (paused, running) = (absent.shared_with(paused), absent.without(paused));
         let in_flight = running.without(out_of_order);
         let direct = nodes_with(facts, |kind| kind == FactKind::Received(Route::Direct));
+        let waits =
+            agree(item.recipients.len(), "It waits at", agree(paused.len(), "A copy waits at", "Copies wait at"));
         let cases = [
             (direct.shared_with(item.unreachable), "By the time it arrives,", " can be reached again"),
-            (paused, "It has to wait at", agree(paused.len(), ", which is paused", ", which are paused")),
+            (paused, waits, agree(paused.len(), ", which is paused", ", which are paused")),
             (running.without(in_flight), "On the way to", ", it waits behind an earlier message"),
-            (in_flight, "It has not reached", " yet"),
+            (in_flight, "It has yet to reach", ""),
         ];
         sentences(&cases.map(|(nodes, before, after)| {
             if nodes.is_empty() { String::new() } else { format!("{before} {}{after}.", self.names(nodes)) }
@@ -399,7 +416,11 @@ impl<'a> ItemWriter<'a> {
         let place = |(nodes, items): &(NodeSet, Vec<ItemIndex>)| {
             format!("{} {preposition} {}", self.items(items), self.names(*nodes))
         };
-        groups.iter().map(place).collect::<Vec<_>>().join(", and ")
+        let places: Vec<String> = groups.iter().map(place).collect();
+        match places.split_last() {
+            Some((last, others)) if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
+            _ => places.concat(),
+        }
     }
 
     fn describe_releases(&self, facts: &[Fact]) -> String {
@@ -416,6 +437,22 @@ impl<'a> ItemWriter<'a> {
         )
     }
 
+    /// The items that have waited or been slow, unless the deliveries say as much. Otherwise, such control messages.
+    fn describe_late_arrivals(&self, facts: &[Fact], deliveries: &[(NodeSet, Vec<ItemIndex>)]) -> String {
+        let is_arrival = |kind| matches!(kind, FactKind::Received(Route::Waited | Route::Late));
+        let arrivals = self.group_by_items(facts, &is_arrival);
+        let controls: Vec<&Fact> =
+            facts.iter().filter(|fact| matches!(fact.kind, FactKind::ControlReceived(_))).collect();
+        match (&arrivals[..], self.name_controls(&controls)) {
+            ([], Some(subject)) => {
+                format!("{} now {} through.", capitalised(&subject), agree(controls.len(), "gets", "get"))
+            }
+            ([], None) => self.tell(facts, &|kind| kind == FactKind::Duplicate, ["receives", "receive"], " again"),
+            _ if arrivals == deliveries => String::new(),
+            _ => self.tell(facts, &is_arrival, ["now receives", "now receive"], ""),
+        }
+    }
+
     /// What arrives late, and what that releases.
     pub fn describe_catch_up(&self, facts: &[Fact]) -> Wording {
         let (mut heading, mut texts) = ("Backlog", Vec::new());
@@ -425,11 +462,17 @@ impl<'a> ItemWriter<'a> {
             [(Route::Resent, "Resend", "Retransmission"), (Route::AntiEntropy, "Repair", "Anti-entropy")]
         {
             let groups = self.group_by_items(facts, &|kind| kind == FactKind::Received(route));
-            let controls: Vec<&Fact> =
-                facts.iter().filter(|fact| fact.kind == FactKind::ControlReceived(route)).collect();
-            let brought =
-                if groups.is_empty() { self.name_controls(&controls) } else { Some(self.places(&groups, "to")) };
-            let Some(mut brought) = brought else { continue };
+            let gets_item = |node| groups.iter().any(|(nodes, _)| nodes.contains(node));
+            let controls: Vec<&Fact> = facts
+                .iter()
+                .filter(|fact| fact.kind == FactKind::ControlReceived(route) && !gets_item(fact.node))
+                .collect();
+            let mut brought = match (self.name_controls(&controls), self.places(&groups, "to")) {
+                (None, _) if groups.is_empty() => continue,
+                (None, items) => items,
+                (Some(controls), _) if groups.is_empty() => controls,
+                (Some(controls), items) => format!("{controls}, as well as {items}"),
+            };
             if let [(nodes, items)] = &groups[..]
                 && groups == deliveries
             {
@@ -440,9 +483,12 @@ impl<'a> ItemWriter<'a> {
             heading = title;
             texts.push(format!("{means} brings {brought}."));
         }
-        let has_waited = |kind| kind == FactKind::Received(Route::Waited);
-        if texts.is_empty() && self.group_by_items(facts, &has_waited) != deliveries {
-            texts.push(self.tell(facts, &has_waited, ["receives", "receive"], ""));
+        let is_late = |kind| matches!(kind, FactKind::Received(Route::Late) | FactKind::ControlReceived(Route::Late));
+        if texts.is_empty() && facts.iter().any(|fact| is_late(fact.kind)) {
+            heading = "Arrival";
+        }
+        if texts.is_empty() {
+            texts.push(self.describe_late_arrivals(facts, &deliveries));
         }
         texts.extend([self.describe_losses(facts), releases, self.describe_redeliveries(facts)]);
         let delivered: BTreeSet<_> =

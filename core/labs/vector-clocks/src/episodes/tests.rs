@@ -52,6 +52,22 @@ fn a_partition_loses_only_what_arrives_during_it() {
     );
 }
 
+#[test]
+fn a_rescheduled_message_arrives_in_a_later_step() {
+    assert_story(
+        "rescheduled",
+        "{}",
+        &[
+            (1, &send("P1", "P2", "m1")),
+            (3, r#"{"message":{"from":"P1","to":"P2","n":1,"deliver_in_ms":90}}"#),
+            (20, &send("P1", "P2", "m2")),
+            (100, &send("P1", "P3", "m3")),
+            (102, r#"{"message":{"from":"P1","to":"P3","n":1,"deliver_in_ms":90}}"#),
+            (150, r#"{"pause":{"node":"P3"}}"#),
+        ],
+    );
+}
+
 /// Compares a step's text with its records. Returns the claim that is wrong or missing.
 fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
     let events = lines.iter().filter(|line| line.data.get("after").is_some());
