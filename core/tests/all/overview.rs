@@ -180,5 +180,18 @@ fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
     let scene = overview(&run, &index, Vec::new());
     let [s1, s2, s3, a, b, ..] = scene.lanes[..] else { panic!("{:?}", scene.lanes) };
     assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
-    assert_eq!(track(&scene, "b"), ["free", "client_B", "B, A waits", "client_A", "free"]);
+    assert_eq!(track(&scene, "b"), ["free", "client_B", "client_B, A waits", "client_A", "free"]);
+}
+
+#[test]
+fn a_folded_band_keeps_its_count_when_only_a_part_of_it_is_in_view() {
+    let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
+    let (base, request) =
+        (DiagramView::summary(&run, &index, Axis::Story), FigureRequest::story(FigureSize::Growing, None));
+    let mut view =
+        fit_story_figure(&run, &index, base, request, &DetailRequest::new(DetailLevel::Overview, Vec::new()));
+    view.from = index.units_at(Axis::Story, run.trace(), 6_000_000.0);
+    let scene = lay_out(&run, &index, &view, &run.frame());
+    let texts = scene_texts(&scene);
+    assert!(texts.iter().any(|text| text.ends_with("3 … 25") || text.ends_with("×23")), "{texts:?}");
 }

@@ -77,7 +77,7 @@ impl RowLayout<'_> {
             Rect { x: span.start, y: top, w: span.end - span.start, h: bottom - top }.padded(0.0, padding)
         };
         let parts: Vec<Rect> = inside.chunk_by(|a, b| a + 1 == *b).map(part).collect();
-        let spine = (span.start + SPINE_PX).min(span.end);
+        let spine = (span.start + SPINE_PX).max(self.plot.x).min(span.end);
         let corners = |r: &Rect| [(spine, r.y), (span.end, r.y), (span.end, r.y + r.h), (spine, r.y + r.h)];
         let mut outline: Vec<Point> = parts.iter().flat_map(corners).collect();
         if let [first, .., last] = &mut outline[..] {

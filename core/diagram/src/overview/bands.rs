@@ -2,7 +2,9 @@
 
 use super::OverviewPlan;
 use crate::index::BandStart;
+use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, Hue};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Joins idle bands in a row that have the same shortest wording, such as those of a follower in several terms.
@@ -18,19 +20,33 @@ pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
 }
 
 /// Joins the bands of one colour that follow each other in a folded column. Alternating ones stay, and show the turns.
-pub(crate) fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart]) -> Vec<BandStart> {
+pub(crate) fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart], known_records: RecordId) -> Vec<BandStart> {
     let key = |start: &BandStart| Some((plan.fold_at(start.record)?.first, start.band.as_ref()?.hue));
-    let merge = |similar: &[BandStart]| match similar {
-        [BandStart { record, band: Some(first) }, .., BandStart { band: Some(last), .. }] => {
-            let wordings = range_wordings(first, last, similar.len());
-            BandStart {
-                record: *record,
-                band: Some(Rc::new(BandHint { wordings, hue: first.hue, ..BandHint::default() })),
-            }
+    let mut merged = Vec::new();
+    let mut chunks = starts.chunk_by(|a, b| key(a).is_some() && key(a) == key(b)).peekable();
+    while let Some(similar) = chunks.next() {
+        let [BandStart { record, band: Some(first) }, .., BandStart { band: Some(last), .. }] = similar else {
+            merged.push(similar[0].clone());
+            continue;
+        };
+        let wordings = range_wordings(first, last, similar.len());
+        let names_last_state = wordings.iter().any(|text| text.contains('…'));
+        let band = BandHint { wordings, hue: first.hue, ..BandHint::default() };
+        merged.push(BandStart { record: *record, band: Some(Rc::new(band)) });
+        // A state that outlasts the next step gets its own words back.
+        let later = plan.story.step_at(*record).and_then(|fold| plan.sections.get(fold + 1));
+        let end = chunks.peek().map_or(known_records, |next| next[0].record);
+        if let Some(later) = later.filter(|later| later.last < end && !names_last_state) {
+            merged.push(BandStart { record: later.first, band: Some(Rc::clone(last)) });
         }
-        _ => similar[0].clone(),
-    };
-    starts.chunk_by(|a, b| key(a).is_some() && key(a) == key(b)).map(merge).collect()
+    }
+    merged
+}
+
+/// Widens a range to whole folded columns, so that a band's count does not depend on how much of it is in view.
+pub(crate) fn with_whole_folds(plan: &OverviewPlan, records: &Range<RecordId>) -> Range<RecordId> {
+    let start = plan.fold_at(records.start).map_or(records.start, |fold| fold.first);
+    start..plan.fold_at(records.end).map_or(records.end, |fold| fold.last + 1)
 }
 
 /// "Candidate, term 3 … 25" and "Candidate ×23". Bands that differ in more than a final number get only common words.

@@ -29,8 +29,10 @@ const HEADING_GAP: f32 = 10.0;
 /// The least width of a folded column with its heading and without, and its share of spare room.
 const FOLD_PX: [f32; 2] = [120.0, 44.0];
 const FOLD_STRETCH: f32 = 5.0;
-/// The share of the picture's width that open steps claim at most.
-const OPEN_SHARE_MAX: f32 = 0.36;
+/// The share of the picture's width that open steps claim at most, with whole headings and without.
+const OPEN_SHARE_MAX: [f32; 2] = [0.36, 0.26];
+/// Their spare room compared with that of all other steps, in the same two cases.
+const OPEN_STRETCH_RATIO_MAX: [f32; 2] = [3.0, 0.8];
 /// The least width of one message delay in an open step, and its share of spare room.
 const OPEN_DELAY_PX: f32 = 90.0;
 const OPEN_STRETCH: f32 = 8.0;
@@ -145,7 +147,7 @@ impl Collector<'_> {
                     extent(&section.heading, true).max(extent(&section.time, false))
                 }
                 Compression::ShortHeadings if section.detail != StepDetail::Folded => {
-                    extent(section.short_heading(), true) - HEADING_GAP / 3.0
+                    extent(section.short_heading(), true) - HEADING_GAP / 5.0
                 }
                 _ => 0.0,
             };
@@ -189,10 +191,15 @@ impl Collector<'_> {
             // A lane's last state is part of the outcome, even if the lane has had it before.
             let is_new = word.is_some_and(|word| !seen.contains(&word) || next.is_none() && seen.last() != Some(&word));
             let mut need = band.map(|band| band_need(band, word, is_new, self.view.shares_marks())).unwrap_or_default();
+            if next.is_some() && self.is_in_crowded_open_step(start.record) && !need.is_solid {
+                need.word_px[1] = 0.0;
+            }
             if keeps_instants && band.is_some() {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
             if self.view.is_overview() && next.is_none() && band.is_some_and(|band| band.hue != Hue::Grey) {
+                need.word_px[0] = need.word_px[2];
+                need.word_px[1] = need.word_px[2];
                 need.word_px[2] = need.word_px[3];
             }
             if start.record < records.start || time(start) == 0 && first_us > 0 {
@@ -206,6 +213,11 @@ impl Collector<'_> {
             seen.extend(word.filter(|_| is_new));
         }
         first_band
+    }
+
+    fn is_in_crowded_open_step(&self, id: RecordId) -> bool {
+        let plan = self.view.overview().filter(|plan| plan.compression > Compression::Outlines);
+        plan.and_then(|plan| plan.section_of(id)).is_some_and(|section| section.is_open)
     }
 
     /// The wording that gets room when there is little. In an overview, the steps say the rest.
@@ -257,17 +269,31 @@ impl Collector<'_> {
         self.limit_open_steps();
     }
 
-    /// A step with many round trips must not push the others out of view.
+    /// A step with many round trips must not squeeze the others, so it gives up room when they have to.
     fn limit_open_steps(&mut self) {
         let Some(plan) = self.view.overview() else { return };
-        let open = self.items.iter_mut().filter(|item| {
+        let is_open = |item: &Item| {
             plan.section_of(item.id).is_some_and(|section| section.is_open && section.detail == StepDetail::Arrows)
-        });
-        let widths: Vec<&mut f32> = open
-            .filter_map(|item| if let Interval::Elastic { px, .. } = &mut item.interval { Some(px) } else { None })
-            .collect();
-        let factor = (OPEN_SHARE_MAX * self.view.width / widths.iter().map(|px| **px).sum::<f32>().max(1.0)).min(1.0);
-        widths.into_iter().for_each(|px| *px *= factor);
+        };
+        let (mut open_px, mut stretches) = (1.0, [1.0; 2]);
+        for item in &self.items {
+            if let Interval::Elastic { px, stretch } = item.interval {
+                open_px += if is_open(item) { px } else { 0.0 };
+                stretches[usize::from(is_open(item))] += stretch;
+            }
+        }
+        let is_crowded = plan.compression > Compression::Outlines;
+        let px_factor = OPEN_SHARE_MAX[usize::from(is_crowded)] * self.view.width / open_px;
+        let stretch_factor = OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * stretches[0] / stretches[1];
+        for item in self.items.iter_mut().filter(|item| is_open(item)) {
+            if let Interval::Elastic { px, stretch } = &mut item.interval {
+                *px *= px_factor.min(1.0);
+                *stretch *= stretch_factor.min(1.0);
+            }
+            if is_crowded {
+                item.label_px /= 2.0;
+            }
+        }
     }
 
     fn elastic_interval(&self, plan: &OverviewPlan, before: &Item, item: &Item) -> Interval {
@@ -289,6 +315,8 @@ impl Collector<'_> {
             Some(section) if section.detail == StepDetail::Arrows => (0.0, delays),
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
+            // A fault's outline or mark must not touch the bar of its consequence.
+            _ if item.bar.is_some() && plan.starts_section(before.id) => (BAR_WIDTH + MARK_SPACING / 2.0, delays),
             _ => (4.0 * delays, 0.7 * delays),
         };
         Interval::Elastic { px, stretch }
