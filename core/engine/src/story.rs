@@ -161,8 +161,10 @@ impl StepWriter<'_> {
         let mut heading = headings.next().unwrap_or_default().to_string();
         if let Some(second) = headings.rfind(|other| *other != heading).filter(|_| !is_folded) {
             // A heading may start with a name.
-            let is_plain = second.chars().skip(1).all(|c| c.is_lowercase() || c == ' ');
-            heading = format!("{heading}, {}", if is_plain { second.to_lowercase() } else { second.into() });
+            let (word, rest) = second.split_at(second.find([' ', '\'']).unwrap_or(second.len()));
+            let is_name =
+                word.chars().skip(1).any(|c| !c.is_lowercase()) || self.run.names().iter().any(|name| name == word);
+            heading = format!("{heading}, {}{rest}", if is_name { word.into() } else { word.to_lowercase() });
         }
         let mut texts: Vec<&str> =
             parts.iter().map(|part| part.text.as_str()).filter(|text| !text.is_empty()).collect();

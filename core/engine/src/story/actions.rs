@@ -109,10 +109,13 @@ impl StepWriter<'_> {
         let (noun, label) = match action {
             Action::Request(request) => {
                 let label = request.plain_label(self.run.names());
-                // A lone value needs no name.
-                let label = match request.operation.args {
-                    [only] if matches!(only.takes, ParamType::Json) => {
+                let label = match (request.operation.args, label.split_once(' ')) {
+                    // A lone value needs no name.
+                    ([only], _) if matches!(only.takes, ParamType::Json) => {
                         label.replacen(&format!(" {}", only.name), "", 1)
+                    }
+                    ([_, _, ..], Some((operation, arguments))) if arguments.contains(", ") => {
+                        format!("{operation} ({arguments})")
                     }
                     _ => label,
                 };

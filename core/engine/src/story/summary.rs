@@ -90,6 +90,15 @@ impl StepWriter<'_> {
         if faults.sides().len() > 1 {
             sentences.push(self.describe_partition(faults.sides(), "still "));
         }
+        match faults.blocked_links().collect::<Vec<_>>()[..] {
+            [] => {}
+            [(from, to)] => {
+                sentences.push(format!("The link from {} to {} is still blocked.", self.name(from), self.name(to)))
+            }
+            ref links => {
+                sentences.push(format!("{} are still blocked.", capitalised(&count_in_words(links.len(), "", "links"))))
+            }
+        }
         let violations = self.action_records().filter_map(|id| run.store.violation(run.trace().record(id)));
         let rules: Vec<String> =
             violations.map(|found| format!("“{}”", run.scenario().lab.spec().plain_name(found.rule))).collect();

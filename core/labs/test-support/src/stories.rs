@@ -35,3 +35,19 @@ pub fn checked_story(run: &Run) -> Story {
     assert_eq!((&in_parts.steps, &in_parts.outcome), (&story.steps, &story.outcome), "{scenario:?}");
     story
 }
+
+/// Defines `assert_story(name, setup, actions)`, which compares the story of a short run with `golden/story-NAME.txt`.
+#[macro_export]
+macro_rules! define_assert_story {
+    ($lab:literal, $parse:path) => {
+        fn assert_story(name: &str, setup: &str, actions: &[(u32, &str)]) {
+            let (lab, actions) = ($lab, $crate::timed_actions_json(actions));
+            let text = format!(
+                r#"{{"format":"lightcone/1","lab":"{lab}","setup":{setup},
+                    "network":{{"delay_ms":{{"uniform":[10,12]}}}},"acts":[{actions}],"until_ms":2000}}"#
+            );
+            let story = $crate::stories::story_text(&lightcone_engine::run($crate::valid_scenario($parse, &text)));
+            $crate::assert_golden(env!("CARGO_MANIFEST_DIR"), &format!("story-{name}"), &story);
+        }
+    };
+}

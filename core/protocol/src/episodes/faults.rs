@@ -52,6 +52,11 @@ impl FaultState {
         &self.sides
     }
 
+    /// The sender and the receiver of each blocked link.
+    pub fn blocked_links(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
+        self.blocked_links.iter().copied()
+    }
+
     pub fn status(&self, node: NodeId) -> Status {
         self.statuses[usize::from(node)]
     }

@@ -17,6 +17,9 @@ pub(super) const GROUPS_MAX: usize = 3;
 /// More items than this are only counted.
 pub(super) const ITEMS_NAMED_MAX: usize = 9;
 
+/// Later items are not compared for equal names, which would take quadratic time.
+const ITEMS_COMPARED_MAX: ItemIndex = 32;
+
 /// A lab's words.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
@@ -110,8 +113,15 @@ impl<'a> ItemWriter<'a> {
         self.subject(nodes, self.words.deliver[0], self.words.deliver[1])
     }
 
+    /// An item's name, with a number if earlier ones have the same.
     pub fn item(&self, item: ItemIndex) -> String {
-        (self.name_item)(self.trace.record(self.tracker.item(item).record)).unwrap_or_default()
+        let name_of = |item| (self.name_item)(self.trace.record(self.tracker.item(item).record)).unwrap_or_default();
+        let name = name_of(item);
+        let earlier = if item < ITEMS_COMPARED_MAX { 0..item } else { 0..0 };
+        match earlier.filter(|&other| name_of(other) == name).count() {
+            0 => name,
+            count => format!("{name} (#{})", count + 1),
+        }
     }
 
     pub fn items(&self, items: &[ItemIndex]) -> String {

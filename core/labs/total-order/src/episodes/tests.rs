@@ -4,19 +4,10 @@ use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_protocol::Protocol;
 use lightcone_spec::Setup;
-use lightcone_test_support::stories::{checked_story, story_text};
-use lightcone_test_support::{TraceLine, assert_golden, scaled_cases, timed_actions_json, transcript, valid_scenario};
+use lightcone_test_support::stories::checked_story;
+use lightcone_test_support::{TraceLine, scaled_cases, transcript};
 
-/// Compares a story with `golden/story-NAME.txt`.
-fn assert_story(name: &str, setup: &str, actions: &[(u32, &str)]) {
-    let text = format!(
-        r#"{{"format":"lightcone/1","lab":"total-order","setup":{setup},
-            "network":{{"delay_ms":{{"uniform":[10,12]}}}},"acts":[{}],"until_ms":2000}}"#,
-        timed_actions_json(actions)
-    );
-    let story = story_text(&run(valid_scenario(crate::parse, &text)));
-    assert_golden(env!("CARGO_MANIFEST_DIR"), &format!("story-{name}"), &story);
-}
+lightcone_test_support::define_assert_story!("total-order", crate::parse);
 
 fn multicast(node: &str, payload: &str) -> String {
     format!(r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#)
