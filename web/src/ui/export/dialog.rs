@@ -257,7 +257,9 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     if let Some(size) = size {
         return html! {
             <figure class={classes!("preview", (closable_steps > 0).then_some("overview"))}>
-                <canvas ref={canvas} style={format!("width:{width}px")} role="img" aria-label="Export preview"></canvas>
+                <div class="figure-frame" tabindex="0">
+                    <canvas ref={canvas} style={format!("width:{width}px")} role="img" aria-label="Export preview"></canvas>
+                </div>
                 if let Some(range_us) = range_us.filter(|_| options.range != ExportRange::CausalPast) {
                     <RangeSlider model={props.model.clone()} {range_us} on_change={props.on_change.reform(move |edges| options.with_time_range(edges))} />
                 }
