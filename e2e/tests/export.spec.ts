@@ -97,6 +97,6 @@ test('a run is saved in several formats, and files open from the menu or by a dr
     data.items.add(new File([source], 'x.svg', { type: 'image/svg+xml' }));
     document.querySelector('#diagram')!.dispatchEvent(new DragEvent('drop', { dataTransfer: data, bubbles: true, cancelable: true }));
   }, svg);
-  await expect(button(page, /^Scenario: /)).toHaveText(/The textbook example/);
+  await expect(button(page, /^Scenario: /)).toHaveText('A crash');
   await expect.poll(() => toEnd(page)).toBe(before);
 });

@@ -163,8 +163,9 @@ test('the time slider marks the faults and violations that have no step', async 
   await page.evaluate(() => window.lightcone.run(200));
   const count = async (...kinds: string[]) => (await trace(page)).filter((r) => kinds.includes(r.kind)).length;
   expect(await count('violation')).toBeGreaterThan(0);
-  await expect(page.locator('.scrubber .marks .number')).toHaveCount(1);
-  await expect(page.locator('.scrubber .marks .fault.bad')).toHaveCount((await count('crash', 'violation')) - 1);
+  // The first violation has a step too.
+  await expect(page.locator('.scrubber .marks .number')).toHaveCount(2);
+  await expect(page.locator('.scrubber .marks .fault.bad')).toHaveCount((await count('crash', 'violation')) - 2);
   await expect(page.locator('.scrubber .marks .fault:not(.bad)')).toHaveCount(await count('restart', 'partition', 'heal', 'pause', 'resume'));
 });
 

@@ -6,8 +6,9 @@ use lightcone_core::base::format::identifier_to_words;
 use lightcone_core::base::json::{JsonObject, Payload, quote};
 use lightcone_core::engine::Run;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{Operation, Param, ParamType};
-use lightcone_core::trace::{Action, MessageChange, MessageSelector, NodeId};
+use lightcone_core::spec::{Operation, Param, ParamType, Value};
+use lightcone_core::trace::{Action, MessageChange, MessageSelector, NodeId, PlannedAction};
+use std::collections::BTreeSet;
 
 /// Records simulated to find out what a request sends immediately.
 const DRY_RUN_RECORDS_MAX: u32 = 1000;
@@ -144,6 +145,27 @@ pub fn options_by_node(s: &Session) -> Vec<(NodeId, Vec<RequestOption>)> {
     nodes.into_iter().map(|node| (node, common_options(s, node))).filter(|(_, options)| !options.is_empty()).collect()
 }
 
+/// The first of "hello", "hello2", … or of 1, 2, … that no request has, so that the diagram tells them apart.
+/// `None` if the argument is no payload. A program's argument may mean anything.
+fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<String> {
+    let is_word = !default.is_empty() && default.chars().all(char::is_alphanumeric);
+    if !is_word || !matches!(param.takes, ParamType::Json) || scenario.lab.spec().program.is_some() {
+        return None;
+    }
+    let payload = |planned: &PlannedAction| {
+        let Action::Request(request) = &planned.act else { return None };
+        let same = request.operation.args.iter().find(|other| other.name == param.name)?;
+        match request.args.explicit_value(param.name) {
+            Some(Value::Json(payload)) => Some(payload.display_text()),
+            _ => Some(default_text(same)),
+        }
+    };
+    let used: BTreeSet<String> = scenario.acts.iter().filter_map(payload).collect();
+    let stem = default.trim_end_matches(|c: char| c.is_ascii_digit());
+    let numbered = (2..used.len() + 3).map(|number| format!("{stem}{number}"));
+    std::iter::once(default.to_string()).chain(numbered).find(|text| !used.contains(text))
+}
+
 /// A request with default arguments. `target_arg` sets one argument to a target process.
 fn default_request(
     scenario: &Scenario,
@@ -154,7 +176,8 @@ fn default_request(
     let names: Vec<String> = scenario.processes().iter().map(|param| param.name.clone()).collect();
     let value = |param: &'static Param| {
         let input = target_arg.filter(|(n, _)| n.name == param.name).map(|(_, target_index)| &names[target_index]);
-        argument_value(param, input, node_index, &names, &argument_suggestions(scenario, operation, param))
+        let text = argument_value(param, input, node_index, &names, &argument_suggestions(scenario, operation, param));
+        unused_payload(scenario, param, &text).unwrap_or(text)
     };
     let action =
         scenario.read_action(&request_json(&names[node_index], operation, &args_json(operation, false, value))).ok()?;

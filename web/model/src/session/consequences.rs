@@ -9,6 +9,8 @@ use lightcone_core::trace::frame::Status;
 
 /// Records that are simulated at once to reach an action.
 const LOOKAHEAD_RECORDS_MAX: u32 = 5_000;
+/// The time that passes after an action in a run in which nothing else happens.
+const AFTER_ACTION_US: u64 = 10_000;
 
 impl Session {
     /// Plays on after the user's action. Returns a sentence about its first effect, if it changed a known future.
@@ -24,8 +26,11 @@ impl Session {
         let mut run = self.run.fork();
         if run.seek_time(from_us, LOOKAHEAD_RECORDS_MAX) {
             // An action without consequences needs some time after it, to show that there are none.
-            let earliest_us = from_us + self.running_timeouts_us().min().unwrap_or(0);
-            self.extend_to(played_out_us(&run, &self.index, from_us).max(earliest_us));
+            // The next action then does not share its instant.
+            let played_us = played_out_us(&run, &self.index, from_us);
+            let pause_us = if played_us == from_us { AFTER_ACTION_US } else { 0 };
+            let earliest_us = from_us + self.running_timeouts_us().min().unwrap_or(pause_us);
+            self.extend_to(played_us.max(earliest_us));
         }
     }
 

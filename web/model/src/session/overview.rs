@@ -1,7 +1,7 @@
 //! The level of detail, and which steps of an overview are open.
 
 use super::Session;
-use lightcone_core::diagram::{Axis, AxisScale, DetailLevel};
+use lightcone_core::diagram::{Axis, AxisScale, DetailLevel, LINK_LAYER};
 use lightcone_core::trace::RecordId;
 
 /// Playback opens this many earlier steps besides the current one, if their messages are still in flight.
@@ -37,7 +37,8 @@ impl Session {
 
     /// Tools that work on single events need the summary.
     pub(crate) fn effective_detail(&self) -> DetailLevel {
-        let has_tool = self.view_state.cut.is_some() || self.view_state.search_state.is_some();
+        let shows_link_layer = !self.detail_level.hidden_kinds.contains(&LINK_LAYER);
+        let has_tool = shows_link_layer || self.view_state.cut.is_some() || self.view_state.search_state.is_some();
         match self.detail_level.level {
             _ if self.drawing || self.question.is_some() => DetailLevel::Summary,
             DetailLevel::Automatic if has_tool || self.has_guide() || self.is_guide_acting => DetailLevel::Summary,

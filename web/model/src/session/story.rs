@@ -50,6 +50,14 @@ pub enum StepEdit {
     SetSubtitle(String),
 }
 
+/// What decides the step that begins at `first`: its last round, or else its first episode. `None` for a fault.
+fn deciding_record(story: &Story, first: RecordId, stop: RecordId) -> Option<RecordId> {
+    let episodes = story.steps[story.step_of(first)?].episodes.iter().map(|&id| story.log.episode(id));
+    let cause = episodes.clone().next().filter(|episode| *episode.kind != EpisodeKind::ACTION)?;
+    let round = episodes.rev().find(|episode| episode.round.is_some() && episode.deciding <= stop);
+    Some(round.unwrap_or(cause).deciding).filter(|deciding| *deciding <= stop)
+}
+
 impl Session {
     pub fn steps(&self) -> &[StoryStep] {
         &self.story.steps
@@ -97,9 +105,8 @@ impl Session {
         let story = builder.build(&run);
         let resolved = ResolvedSteps::with_story(&run, &story);
         let step = |(stop, event): (RecordId, KeyEvent)| {
-            let episode = story.log.owner(event.id).filter(|_| event.is_automatic()).map(|id| story.log.episode(id));
-            let decided = episode.filter(|episode| *episode.kind != EpisodeKind::ACTION && episode.deciding <= stop);
-            let explained = decided.map_or(event.id, |episode| episode.deciding);
+            let decision = event.is_automatic().then(|| deciding_record(&story, event.id, stop)).flatten();
+            let explained = decision.unwrap_or(event.id);
             StoryStep { at_us: run.trace().record(stop).at_us, stop, explained, event }
         };
         self.story = StoryState {
@@ -183,7 +190,7 @@ impl Session {
         let input = match record.kind {
             RecordKind::Receive => id,
             RecordKind::Persist => record.cause,
-            _ => return None,
+            _ => return self.reason_for_outcome(id),
         };
         let is_reaction = |other: &RecordId| {
             let other = trace.record(*other);
@@ -192,6 +199,16 @@ impl Session {
         let own = (input == id).then_some(id);
         let mut candidates = own.into_iter().chain((id..trace.count_until(record.at_us)).filter(is_reaction));
         candidates.find_map(|other| self.run.rule_for_event(other)).map(|(reason, _)| reason)
+    }
+
+    /// The nearest reason in a record's episode: that of a consequence, or else of a cause.
+    fn reason_for_outcome(&self, id: RecordId) -> Option<String> {
+        let log = &self.story.episodes.log;
+        let owner = log.owner(id).filter(|_| self.run.reasons(id).is_empty())?;
+        let episode = log.episode(owner);
+        let nearest = (id..self.run.position().min(episode.end + 1)).chain((episode.first..id).rev());
+        let mut records = nearest.filter(|&other| log.owner(other) == Some(owner));
+        records.find_map(|other| self.run.reasons(other).into_iter().next()).map(|(_, reason, _)| reason)
     }
 
     /// The text of the step at an event, with its number.

@@ -3,8 +3,10 @@
 use crate::helpers::locate;
 use crate::tab::Tab;
 use lightcone_core::diagram::scene::Shape;
+use lightcone_core::labs::LABS;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::export::{ExportOptions, lay_out_picture};
+use lightcone_model::requests::options_by_node;
 use lightcone_model::session::StepEdit;
 use lightcone_model::view_state::ViewCommand;
 
@@ -105,4 +107,45 @@ fn the_choice_of_the_summary_is_part_of_a_link() {
     assert!(Tab::open(&tab.share()).session().is_overview());
     tab.run(Command::View(ViewCommand::ToggleOverview));
     assert!(!tab.session().is_overview() && !Tab::open(&tab.share()).session().is_overview());
+}
+
+#[test]
+fn faults_in_a_quiet_run_each_get_their_own_step() {
+    let mut tab = Tab::at_end("mesi", "intro");
+    for line in ["crash C1", "restart C1", "partition C2", "heal"] {
+        tab.run(Command::ConsoleLine(line.into()));
+        tab.go_to_end();
+    }
+    let told = story(&tab);
+    let openings: Vec<&str> =
+        told[told.len() - 5..told.len() - 1].iter().filter_map(|text| text.split('.').next()).collect();
+    assert_eq!(openings, ["C1 crashes", "C1 restarts", "C2 is cut off from the others", "The partition heals"]);
+}
+
+/// Sends the picker's first request, and returns its label.
+fn send_first_request(tab: &mut Tab) -> String {
+    let option = options_by_node(&tab.session()).swap_remove(0).1.swap_remove(0);
+    tab.run(Command::Action(option.action));
+    tab.go_to_end();
+    option.label
+}
+
+#[test]
+fn why_has_an_answer_for_the_step_of_a_request_in_every_lab() {
+    for lab in LABS.iter().map(|lab| lab.spec()).filter(|spec| spec.program.is_none()) {
+        let mut tab = Tab::at_end(lab.id, "intro");
+        send_first_request(&mut tab);
+        let session = tab.session();
+        let id = session.explained_event().expect("the run has steps");
+        let has_reason = session.reason_for_step(id).is_some() || !session.run().reasons(id).is_empty();
+        assert!(has_reason || session.explanation(id).is_some(), "{}", lab.id);
+    }
+}
+
+#[test]
+fn messages_can_be_told_apart_even_if_the_user_repeats_a_payload() {
+    let mut tab = Tab::at_end("total-order", "intro");
+    assert_eq!([(); 2].map(|()| send_first_request(&mut tab)), ["multicast hello", "multicast hello2"]);
+    tab.run(Command::ConsoleLine("P2 multicast hello".into()));
+    assert!(story(&tab).iter().any(|text| text.starts_with("P2 multicasts “hello” (#2)")), "{:?}", story(&tab));
 }

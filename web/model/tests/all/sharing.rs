@@ -10,7 +10,7 @@ fn a_shared_link_has_the_actions_that_were_not_undone() {
     tab.wait_until_paused();
     tab.act(&json!({"crash": {"node": "P2"}}));
     tab.press("Control+z");
-    assert_eq!(tab.notice(), "Undone: crash P2 at 175 ms.");
+    assert_eq!(tab.notice(), "Undone: crash P2 at 185 ms.");
 
     let recipient = Tab::open(&tab.share());
     let crashes = recipient.trace().into_iter().filter(|record| record["kind"] == "crash");

@@ -12,6 +12,8 @@ use yew::prelude::*;
 const RANGE: f64 = 1_000.0;
 /// Numbers are moved apart to this distance.
 const NUMBER_DISTANCE_PX: f64 = 23.0;
+/// Numbers stay legible until they need this many times the slider's length.
+const CROWDING_MAX: f64 = 1.3;
 /// The part of the window's width that is not slider, on a wide screen and on a phone.
 const BESIDE_SLIDER_PX: (f64, f64) = (420.0, 48.0);
 /// More marks than this would overlap.
@@ -35,6 +37,8 @@ pub(super) fn Scrubber(Props { model, shows_steps, on_command }: &Props) -> Html
         }
     };
     let steps = if *shows_steps { s.steps() } else { &[] };
+    // Where the numbers would cover each other, the list of steps has to do.
+    let steps = if steps.len() as f64 * number_distance() <= CROWDING_MAX { steps } else { &[] };
     let (fractions, current) = (step_fractions(&s, steps), s.current_step());
     let at_step = current.filter(|index| steps.get(*index).is_some_and(|step| step.at_us == s.view_us() as u64));
     let fraction = at_step.map_or_else(|| s.slider_fraction(s.view_us()), |index| fractions[index]);
@@ -58,11 +62,15 @@ fn left(fraction: f64) -> String {
     format!("left:{:.2}%", fraction * 100.0)
 }
 
+/// The share of the slider that a number needs.
+fn number_distance() -> f64 {
+    let beside_px = if crate::platform::is_narrow_screen() { BESIDE_SLIDER_PX.1 } else { BESIDE_SLIDER_PX.0 };
+    NUMBER_DISTANCE_PX / (crate::platform::window_width() - beside_px).max(1.0)
+}
+
 /// Where the numbers go: at their times, as far as they do not overlap.
 fn step_fractions(s: &Session, steps: &[StoryStep]) -> Vec<f64> {
-    let beside_px = if crate::platform::is_narrow_screen() { BESIDE_SLIDER_PX.1 } else { BESIDE_SLIDER_PX.0 };
-    let wanted = NUMBER_DISTANCE_PX / (crate::platform::window_width() - beside_px).max(1.0);
-    let distance = wanted.min(1.0 / steps.len().max(1) as f64);
+    let distance = number_distance().min(1.0 / steps.len().max(1) as f64);
     let mut fractions: Vec<f64> = steps.iter().map(|step| s.slider_fraction(step.at_us as f64)).collect();
     for i in 1..fractions.len() {
         fractions[i] = fractions[i].max(fractions[i - 1] + distance);

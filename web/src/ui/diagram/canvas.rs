@@ -436,12 +436,12 @@ impl Diagram {
             ctx.props().on_command.emit(command.unwrap_or(menu));
             return;
         }
+        let event = ctx.props().scene.painted.borrow().event_at(pointer.start);
         let fold = ctx.props().scene.painted.borrow().gap_at(pointer.start);
-        if fold.is_some() {
+        if fold.is_some() && event.is_none() {
             ctx.props().on_command.emit(Command::View(ViewCommand::ToggleGap(fold)));
             return;
         }
-        let event = ctx.props().scene.painted.borrow().event_at(pointer.start);
         let message = Self::message_at(ctx, pointer.start).filter(|_| event.is_none());
         let ring = drag_request::ring_at(&ctx.props().model.get(), &ctx.props().scene.painted.borrow(), pointer.start);
         let node = ring.filter(|_| event.is_none()).map(MenuTarget::Node);

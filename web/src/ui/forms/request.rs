@@ -49,15 +49,18 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
         });
         situations.chain(each).collect::<Vec<_>>()
     });
-    // The label, since the list changes with the number of processes.
+    // The label, since the list changes with the number of processes. Its payload changes with each request.
     let selected = use_state(|| None::<String>);
     let refusal = |node: &Option<NodeId>| {
         let node = usize::from((*node)?);
         Some(format!("{}: {}", s.run().names()[node], disabled_reason(s.process_status(node), "request")?))
     };
     let first_running = options.iter().position(|(node, ..)| node.is_some() && refusal(node).is_none());
-    let index = options.iter().position(|(_, label, _)| Some(label) == selected.as_ref());
-    let index = index.or(first_running).unwrap_or(0);
+    let index = options.iter().position(|(_, label, _)| {
+        Some(without_payload_number(label)) == selected.as_deref().map(without_payload_number)
+    });
+    let exact = options.iter().position(|(_, label, _)| Some(label) == selected.as_ref());
+    let index = exact.or(index).or(first_running).unwrap_or(0);
     let Some((node, _, command)) = options.get(index).cloned() else {
         return html! { <p class="note">{ "These requests need arguments. Enter them under More…" }</p> };
     };
@@ -71,6 +74,11 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
         </div>
         if let Some(reason) = refusal { <p class="note">{ reason }</p> }
     </> }
+}
+
+fn without_payload_number(label: &str) -> (&str, String) {
+    let (process, request) = label.split_once(": ").unwrap_or((label, ""));
+    (process, request.replace(|c: char| c.is_ascii_digit(), ""))
 }
 
 /// Selects an operation, a process and arguments.
