@@ -48,6 +48,8 @@ pub(crate) struct Mark {
 #[derive(Clone, Debug)]
 pub(crate) struct Transmission {
     pub(crate) arrow: Arrow,
+    /// Where the line begins: at the origin, or at a retransmission, so that it does not seem to cross a partition.
+    pub(crate) start: RecordId,
     pub(crate) lanes: [usize; 2],
     pub(crate) hint: Rc<MessageHint>,
 }
@@ -114,7 +116,7 @@ impl Content {
 
     /// Whether more than `limit` pairs of arrows cross, with time to scale.
     pub(crate) fn has_more_crossings_than(&self, trace: &Trace, limit: usize) -> bool {
-        let times = |drawn: &Transmission| [drawn.arrow.origin, drawn.arrow.end].map(|id| trace.record(id).at_us);
+        let times = |drawn: &Transmission| [drawn.start, drawn.arrow.end].map(|id| trace.record(id).at_us);
         let lane_at = |drawn: &Transmission, us: u64| {
             let ([from_us, to_us], [from, to]) = (times(drawn), drawn.lanes.map(|lane| lane as f64));
             from + (to - from) * (us - from_us) as f64 / (to_us - from_us) as f64
@@ -534,7 +536,9 @@ impl Selector<'_> {
                 } else {
                     Rc::clone(hint)
                 };
-                self.content.arrows.push(Transmission { arrow, lanes, hint });
+                let tells_story = self.view.folded && self.view.axis == crate::Axis::Story && self.view.cut.is_none();
+                let start = index.retransmissions.of_arrival(arrow.end).filter(|_| tells_story).unwrap_or(arrow.origin);
+                self.content.arrows.push(Transmission { arrow, start, lanes, hint });
             }
         }
     }

@@ -5,6 +5,7 @@ mod compressed_axis;
 mod hints;
 mod moments;
 mod phases;
+mod retransmissions;
 mod routine;
 mod tracks;
 
@@ -111,6 +112,7 @@ pub struct DiagramIndex {
     revision: u32,
     indexed_records: u32,
     arrows: IntervalIndex<Arrow>,
+    pub(crate) retransmissions: retransmissions::Retransmissions,
     holds: IntervalIndex<HoldBack>,
     /// The record at which each undelivered message began to wait.
     waiting: BTreeMap<DeliveryKey, RecordId>,
@@ -219,6 +221,7 @@ impl DiagramIndex {
             self.hints.add_record(run, id, band_change, &|message| {
                 self.compressed_axis.routine().is_routine_message(message)
             });
+            self.retransmissions.add_record(run, id);
             if let Some((from_us, arrow)) = arrow_ending_at(trace, id, record) {
                 self.arrows.push(from_us, record.at_us, arrow);
             }

@@ -23,7 +23,7 @@ pub use upcoming::ring_upcoming_event;
 
 use crate::content::Content;
 use crate::lanes::{Lane, Lanes};
-use crate::legend::add_footer;
+use crate::legend::{LegendSymbol, add_footer};
 use crate::painter::{BandSpan, MarkSpot, Painter};
 use crate::scene::{ArrowHitbox, EventHitbox, Point, Rect, Scene, ShapeOwner, WrappedRow};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
@@ -117,6 +117,7 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
     scene.ballots.extend(row.ballots.into_iter().map(|(chip, id)| (Rect { y: chip.y + dy, ..chip }, id)));
     let new_symbols: Vec<_> = row.legend.into_iter().filter(|entry| !scene.legend.contains(entry)).collect();
     scene.legend.extend(new_symbols);
+    scene.legend.sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
     scene.note.merge(row.note);
     scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
     scene.clockless += row.clockless;

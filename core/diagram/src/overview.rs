@@ -93,8 +93,8 @@ impl PartialEq for OverviewPlan {
 /// What the records of an episode add up to.
 #[derive(Clone, Default)]
 struct Traffic {
-    /// The sender and the receiver of each message that has arrived.
-    links: Vec<[NodeId; 2]>,
+    /// The sender and the receiver of each message that has arrived, and whether it is featured.
+    links: Vec<([NodeId; 2], bool)>,
     featured_arrows: usize,
     /// The colour of the first featured arrow.
     hue: Option<Hue>,
@@ -102,9 +102,11 @@ struct Traffic {
 
 impl Traffic {
     /// A process and all that messages link it to. Those beyond a partition may be in the same episode, but took no part.
-    fn connected_to(&self, node: NodeId) -> Vec<NodeId> {
+    fn connected_to(&self, node: NodeId, includes_featured: bool) -> Vec<NodeId> {
         let mut members = vec![node];
-        while let Some(link) = self.links.iter().find(|[from, to]| members.contains(from) != members.contains(to)) {
+        let links =
+            self.links.iter().filter(|(_, is_featured)| includes_featured || !is_featured).map(|(link, _)| link);
+        while let Some(link) = links.clone().find(|[from, to]| members.contains(from) != members.contains(to)) {
             members.push(link[usize::from(members.contains(&link[0]))]);
         }
         members
@@ -174,10 +176,11 @@ impl OverviewPlan {
             let traffic = &mut all[episode as usize];
             // A process that hears of a round only after a later repair was not there at the time of its bar.
             let is_in_time = last_change <= log.episode(episode).deciding;
+            let is_featured = record.kind == RecordKind::Receive && self.prominence(run, id) == Prominence::Featured;
             if is_in_time && record.kind == RecordKind::Receive {
-                traffic.links.push([run.trace().message(record.message).from, record.node]);
+                traffic.links.push(([run.trace().message(record.message).from, record.node], is_featured));
             }
-            if record.kind == RecordKind::Receive && self.prominence(run, id) == Prominence::Featured {
+            if is_featured {
                 traffic.featured_arrows += 1;
                 traffic.hue.get_or_insert_with(|| index.message_hue(record.message));
             }
@@ -301,7 +304,8 @@ fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) 
         StepDetail::Bars => episode.round.or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
         StepDetail::Arrows | StepDetail::Folded => None,
     }?;
-    let mut members = traffic.connected_to(node);
+    // A process that only forwards a request has its own arrows in an outline.
+    let mut members = traffic.connected_to(node, detail != StepDetail::Outline || episode.request.is_none());
     if detail == StepDetail::Outline && traffic.featured_arrows > 0 {
         // The arrows already show the client's part.
         members.retain(|&member| run.role(member) == run.role(node));

@@ -59,7 +59,7 @@ impl RowLayout<'_> {
 
     fn finished_line(&self, drawn: &Transmission) -> ArrowLine {
         let (arrow, [sender, receiver]) = (drawn.arrow, drawn.lanes);
-        let (from, _) = self.end_point(arrow.origin, sender, receiver);
+        let (from, _) = self.end_point(drawn.start, sender, receiver);
         let (to, end) = match self.trace.record(arrow.end).kind {
             RecordKind::Drop => (self.loss_point(drawn, from), ArrowEnd::Lost),
             _ => {
@@ -78,6 +78,11 @@ impl RowLayout<'_> {
             link: arrow.link,
         };
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
+        if drawn.start != arrow.origin
+            && let Some(shortest) = line.wordings.pop()
+        {
+            line.wordings = vec![format!("{shortest} resent"), "resent".into()];
+        }
         let is_thin = drawn.lanes.iter().any(|&lane| self.content.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot_end() && self.view.rows <= 1;
         if end != ArrowEnd::Lost {

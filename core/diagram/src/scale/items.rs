@@ -313,16 +313,20 @@ impl Collector<'_> {
                 (OPEN_DELAY_PX * weight, OPEN_STRETCH * weight)
             }
             Some(section) if section.detail == StepDetail::Arrows => (0.0, delays),
+            // An author's step needs room for its number.
+            _ if self.view.excerpt.has(item.id) && item.half_width > 0.0 => (0.0, 2.0),
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
-            // A fault's outline or mark must not touch the bar of its consequence.
-            _ if item.bar.is_some() && plan.starts_section(before.id) => (BAR_WIDTH + MARK_SPACING / 2.0, delays),
+            // A partition's outline must not touch the bar of its consequence.
+            _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
+                (BAR_WIDTH + MARK_SPACING / 2.0, delays)
+            }
             _ => (4.0 * delays, 0.7 * delays),
         };
         Interval::Elastic { px, stretch }
     }
 
-    /// Adds what has a position but no mark: losses, partitions and violations.
+    /// Adds what has a position but no mark: losses, retransmissions, partitions and violations.
     pub(super) fn add_network_events(&mut self) {
         let trace = self.run.trace();
         let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
@@ -335,7 +339,9 @@ impl Collector<'_> {
             .filter(|&id| matches!(trace.record(id).kind, RecordKind::Partition | RecordKind::Heal));
         let steps =
             self.view.excerpt.events.iter().map(|event| event.id).filter(|&id| self.content.mark_of(id).is_none());
-        for id in losses.chain(cuts).chain(steps).chain(self.index.violations().iter().copied()) {
+        let resent =
+            self.content.arrows.iter().filter(|drawn| drawn.start != drawn.arrow.origin).map(|drawn| drawn.start);
+        for id in losses.chain(resent).chain(cuts).chain(steps).chain(self.index.violations().iter().copied()) {
             if self.content.records.contains(&id) {
                 self.items.push(self.item(id));
             }
@@ -354,10 +360,10 @@ impl Collector<'_> {
         let mut rounds: Vec<(&Transmission, u64)> = Vec::new();
         let trace = self.run.trace();
         for drawn in &self.content.arrows {
-            let (Some(from), Some(to)) = (self.item_of(drawn.arrow.origin), self.item_of(drawn.arrow.end)) else {
+            let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end)) else {
                 continue;
             };
-            let (sent_us, ended_us) = (trace.record(drawn.arrow.origin).at_us, trace.record(drawn.arrow.end).at_us);
+            let (sent_us, ended_us) = (trace.record(drawn.start).at_us, trace.record(drawn.arrow.end).at_us);
             rounds.retain(|(_, until_us)| *until_us >= sent_us);
             let is_same = |other: &Transmission| {
                 other.hint.wordings == drawn.hint.wordings

@@ -208,7 +208,8 @@ impl Spacing {
         let unwrapped = self.place_blocks(pass, false, &[]);
         let (mut widths, mut end) = (vec![0.0; self.items.len()], unwrapped.length);
         for (i, item) in self.items.iter().enumerate().rev() {
-            end = end.max(unwrapped.px[i] + item.trail + MARGIN_PX).max(unwrapped.px[i] + item.heading_px);
+            let trail = item.band.map_or(item.trail, |band| band.word_px[0].min(WORD_PADDING));
+            end = end.max(unwrapped.px[i] + trail + MARGIN_PX).max(unwrapped.px[i] + item.heading_px);
             if item.allows_break {
                 (widths[i], end) = (end - unwrapped.px[i], 0.0);
             }

@@ -13,6 +13,8 @@ use std::rc::Rc;
 
 /// The most crossings of arrows in a clear picture: where some of them are only repetition, and otherwise.
 const CROSSINGS_MAX: [usize; 2] = [30, 70];
+/// The most arrows that can be followed among the outlines and losses of a partition.
+const PARTITIONED_ARROWS_MAX: usize = 50;
 
 /// How much a view that hides bookkeeping shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -81,6 +83,10 @@ impl DetailChooser<'_> {
 
     /// Whether arrows are hard to follow even if they have room. An author may want a round in which all talk to all.
     pub(super) fn is_tangled(&self, view: &DiagramView, content: &Content) -> bool {
+        let is_partition = |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;
+        if content.arrows.len() > PARTITIONED_ARROWS_MAX && self.index.changes().iter().any(is_partition) {
+            return true;
+        }
         let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
         (self.has_repetition() || !view.excerpt.is_authored(self.run))
             && content.has_more_crossings_than(self.run.trace(), limit)

@@ -1,0 +1,49 @@
+//! Finds the retransmission that brought a lost message. The trace names only the original send as its cause.
+
+use super::sent_messages;
+use lightcone_engine::Run;
+use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, Default)]
+struct Attempts {
+    is_original_lost: bool,
+    /// The retransmissions that have not been lost.
+    surviving: Vec<RecordId>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Retransmissions {
+    attempts: BTreeMap<MessageId, Attempts>,
+    by_arrival: BTreeMap<RecordId, RecordId>,
+}
+
+impl Retransmissions {
+    pub(super) fn add_record(&mut self, run: &Run, id: RecordId) {
+        let (trace, record) = (run.trace(), run.trace().record(id));
+        let Some(cause) = (record.cause != NONE).then(|| trace.record(record.cause)) else { return };
+        match record.kind {
+            RecordKind::Link if cause.kind == RecordKind::Send && cause.node == record.node => {
+                let peer = run.link_peer(id);
+                if let Some(message) = sent_messages(cause).find(|&message| Some(trace.message(message).to) == peer) {
+                    self.attempts.entry(message).or_default().surviving.push(id);
+                }
+            }
+            RecordKind::Drop if record.message != NONE => {
+                let attempts = self.attempts.entry(record.message).or_default();
+                attempts.is_original_lost |= cause.kind == RecordKind::Send;
+                attempts.surviving.retain(|&attempt| attempt != record.cause);
+            }
+            RecordKind::Receive => {
+                let attempts = self.attempts.remove(&record.message).filter(|attempts| attempts.is_original_lost);
+                self.by_arrival.extend(attempts.and_then(|attempts| Some((id, *attempts.surviving.first()?))));
+            }
+            _ => {}
+        }
+    }
+
+    /// The first retransmission that was not lost, if the original of a received message was.
+    pub(crate) fn of_arrival(&self, receive: RecordId) -> Option<RecordId> {
+        self.by_arrival.get(&receive).copied()
+    }
+}
