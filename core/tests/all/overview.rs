@@ -195,3 +195,34 @@ fn a_folded_band_keeps_its_count_when_only_a_part_of_it_is_in_view() {
     let texts = scene_texts(&scene);
     assert!(texts.iter().any(|text| text.ends_with("3 … 25") || text.ends_with("×23")), "{texts:?}");
 }
+
+#[test]
+fn a_resent_message_starts_after_the_partition_that_stopped_it() {
+    let (run, index) =
+        continued("causal-multicast", &[(200, "partition P1"), (210, "P1 multicast late"), (400, "heal")], 2_000);
+    let (scene, trace) = (overview(&run, &index, Vec::new()), run.trace());
+    let late = scene.arrows.iter().filter(|arrow| trace.record(arrow.origin).at_us == 210_000);
+    let (lost, arrived): (Vec<_>, Vec<_>) =
+        late.copied().partition(|arrow| arrow.end.is_some_and(|end| trace.record(end).kind == RecordKind::Drop));
+    assert_eq!([lost.len(), arrived.len()], [2, 2]);
+    assert!(arrived.iter().all(|arrow| lost.iter().all(|loss| loss.to.0 < arrow.from.0)));
+    assert!(scene_texts(&scene).iter().any(|text| text.ends_with("resent")));
+}
+
+#[test]
+fn overlapping_episodes_are_told_without_contradiction() {
+    for (scenario, expected) in [
+        (include_str!("../fixtures/stories/crossing-messages.json"), "It arrives after P3 sends m6."),
+        (include_str!("../fixtures/stories/resumed-in-time.json"), "By the time it arrives, P1 can be reached again."),
+        (include_str!("../fixtures/stories/resent-dependency.json"), "P2, P3 and P4 deliver C and D."),
+        (include_str!("../fixtures/stories/lost-delivery.json"), "on another attempt"),
+        (include_str!("../fixtures/stories/cut-off-creator.json"), "is first in the queue. Five"),
+        (include_str!("../fixtures/stories/stalled-release.json"), "asks to release the lock"),
+        (include_str!("../fixtures/stories/restart-with-backlog.json"), "P1 restarts. It has yet to catch up."),
+        (include_str!("../fixtures/stories/lost-redirects.json"), "Two requests or replies are lost in the network."),
+    ] {
+        let steps: Vec<String> =
+            Story::of(&run(parse_scenario(scenario))).steps.into_iter().map(|step| step.text).collect();
+        assert!(steps.iter().any(|text| text.contains(expected)), "{expected} in {steps:#?}");
+    }
+}

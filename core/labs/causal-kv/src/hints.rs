@@ -49,7 +49,7 @@ impl Hints {
     fn write_hint(&mut self, version: &Version, prefix: &str) -> MessageHint {
         let Item { name, hue } = self.introduce(version);
         let write = format!("{prefix}{}", labels::format_write(version, Quoting::Off));
-        match self.dependency(version) {
+        match self.dependency(version).filter(|earlier| *earlier != short_name(&version.key)) {
             Some(earlier) => MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write, &name]),
             None => MessageHint::new(hue).saying(&[&write, &name]),
         }
@@ -109,7 +109,7 @@ impl DiagramHints<CausalKv> for Hints {
         let (nodes, all) = (ctx.setup.nodes.count() as NodeId, ctx.processes() as NodeId);
         // Every other client goes above the nodes, and the rest below.
         let order = (nodes..all).step_by(2).chain(0..nodes).collect();
-        RunHints { order, chip_meaning: "Apply", ..RunHints::default() }
+        RunHints { order, chip_meaning: "Apply", faint_meaning: "Reply or clock", ..RunHints::default() }
     }
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {

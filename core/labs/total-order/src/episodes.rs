@@ -165,7 +165,7 @@ fn describe_dependence(cx: &Cx<'_>, fault: &Record) -> Option<&'static str> {
     match fault.kind {
         _ if setup.no_acks || setup.deliver_on_receive || setup.processes == 1 => None,
         RecordKind::Crash | RecordKind::Pause => Some(match (setup.sequencer, fault.node) {
-            (false, _) => "New multicasts still need its acknowledgement.",
+            (false, _) => "New multicasts still need its acknowledgement, or a later message from it.",
             (true, SEQUENCER) => "No other process can number multicasts.",
             (true, _) => "It is not the sequencer, so the order does not depend on it.",
         }),

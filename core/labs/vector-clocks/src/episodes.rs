@@ -68,6 +68,7 @@ impl Episodes {
             let overtaker = writer.item(*self.overtakers.get(&fact.record)?);
             Some(format!("On the way to {}, {overtaker} overtakes it.", cx.ctx.name(fact.node)))
         });
+        let overtaken = overtaken.or_else(|| arrivals.iter().find_map(|fact| self.describe_crossing(cx, fact)));
         let learned = match arrivals[..] {
             [] => String::new(),
             [fact] => format!(
@@ -89,6 +90,19 @@ impl Episodes {
             facts.iter().filter(|fact| fact.kind == FactKind::Duplicate).map(|fact| fact.node).collect();
         let again = (!again.is_empty()).then(|| format!("A duplicate tells {} nothing new.", writer.names(again)));
         sentences(&[overtaken.unwrap_or_default(), learned, again.unwrap_or_default()])
+    }
+
+    /// Names the event of a later step that precedes an arrival. Otherwise the receiver's clock would seem to go back.
+    fn describe_crossing(&self, cx: &Cx<'_>, arrival: &Fact) -> Option<String> {
+        let (events, sent) = (&self.events[usize::from(arrival.node)], self.tracker.item(arrival.item).record);
+        let earlier = events[..events.partition_point(|&event| event < arrival.record)].iter().rev();
+        let event = earlier.take_while(|&&event| event > sent).find_map(|&event| {
+            let record = cx.history.trace.record(event);
+            let Some(item) = self.tracker.item_of(record.message) else { return Some("has a local event".into()) };
+            let verb = if record.kind == RecordKind::Send { "sends" } else { "receives" };
+            (item > arrival.item).then(|| format!("{verb} {}", self.writer(cx).item(item)))
+        })?;
+        Some(format!("It arrives after {} {event}.", cx.ctx.name(arrival.node)))
     }
 
     /// The messages that have waited for a process, or been rescheduled.
@@ -218,9 +232,7 @@ impl Narrator<VectorClocks> for Episodes {
             RecordKind::Restart => {
                 Some(format!("It reads its clock{} from disk.", vector_remark("", self.clock(cx, record.node, id))))
             }
-            RecordKind::Resume if !has_sequel => {
-                Some(format!("Its clock is unchanged{}.", vector_remark(" at", self.clock(cx, record.node, id))))
-            }
+            RecordKind::Resume if !has_sequel => Some("No message is waiting for it.".into()),
             RecordKind::Heal => Some("New messages get across, but nothing is resent.".into()),
             _ => self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::link_effects(false)),
         }

@@ -210,7 +210,10 @@ impl ItemTracker {
             RecordKind::Pause => self.processes[usize::from(record.node)].pauses_us.push(record.at_us..=u64::MAX),
             RecordKind::Crash | RecordKind::Restart | RecordKind::Resume | RecordKind::Heal => {
                 let Some(action) = log.owner(id) else { return };
-                let lagging = self.group.iter().filter(|&node| self.processes[usize::from(node)].lacking > 0);
+                let lagging = self.group.iter().filter(|&node| {
+                    let process = &self.processes[usize::from(node)];
+                    process.lacking > 0 || node == record.node && !process.held.is_empty()
+                });
                 self.lagging.insert(action, lagging.collect());
                 let Some(process) = self.processes.get_mut(usize::from(record.node)) else { return };
                 if let Some(pause) = process.pauses_us.last_mut() {
@@ -386,7 +389,7 @@ impl ItemTracker {
     pub fn send(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
         let (tracked, faults) = (&mut self.items[item as usize], log.faults());
         let is_unreachable =
-            |&node: &NodeId| faults.status(node) == Status::Crashed || !faults.is_connected(record.node, node);
+            |&node: &NodeId| faults.status(node) != Status::Up || !faults.is_connected(record.node, node);
         tracked.unreachable = tracked.recipients.iter().filter(is_unreachable).collect();
         tracked.send = Some(id);
         self.add_messages(record, MessageState { item: Some(item), ..MessageState::default() });
@@ -462,9 +465,9 @@ impl ItemTracker {
         let process = &mut self.processes[usize::from(record.node)];
         if process.held.remove(&item) && record.cause != NONE {
             log.cite(record.cause);
-            // A release is not told before the deliveries that it had to wait for.
-            episode = episode.max(process.catch_up);
         }
+        // A delivery is not told before the late ones that preceded it.
+        episode = episode.max(process.catch_up);
         if std::ptr::eq(log.episode(episode).kind, &CATCH_UP) {
             process.catch_up = episode.max(process.catch_up);
         }

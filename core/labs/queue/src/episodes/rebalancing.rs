@@ -258,7 +258,7 @@ impl QueueNarrator {
             add_copies(&mut text);
         }
         if !facts.deleting.is_empty() {
-            let verb = if facts.deleting.len() == 1 { "deletes its" } else { "delete their" };
+            let verb = if facts.deleting.len() == 1 { "later deletes its" } else { "later delete their" };
             text.add(&list_names(cx, facts.deleting.iter().copied()), format!("{verb} spare copies"));
         }
         let heading = match request {

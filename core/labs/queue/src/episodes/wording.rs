@@ -305,6 +305,9 @@ impl JobWriter<'_> {
             }
             Fact::Received(id) if let Some(body) = self.corrupt_body(entry, id) => format!("receives {body} instead"),
             Fact::Received(id) if !is_delivered => format!("receives {}", self.message(id)),
+            Fact::Received(id) if facts.has(|fact| matches!(fact, Fact::Lost("delivery", _))) => {
+                format!("receives {} on another attempt", self.message(id))
+            }
             Fact::Ignored(id) => format!("ignores {}, because that request has ended", self.message(id)),
             Fact::Processed(id) if !is_ack_sent => format!("processes {}", self.message(id)),
             Fact::Abandoned(id) => format!("gives up on {}", self.message(id)),

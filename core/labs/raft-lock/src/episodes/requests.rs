@@ -56,6 +56,7 @@ pub(super) struct Operation {
     pub(super) delay: Option<Delay>,
     /// The number of lost requests and answers.
     pub(super) losses: u32,
+    pub(super) last_loss: Option<RecordId>,
     has_timed_out: bool,
     has_lost_replication: bool,
     /// The last leader that it reached.
@@ -154,7 +155,10 @@ impl Observer<'_, '_> {
         let is_overtaken = self.is_overtaken(episode);
         let operation = self.operation(episode);
         if operation.delay.is_none() || !is_overtaken {
-            operation.losses += u32::from(matches!(delay, Delay::Lost(_)));
+            if let Delay::Lost(loss) = delay {
+                operation.losses += 1;
+                operation.last_loss = Some(loss);
+            }
             operation.delay.get_or_insert(delay);
             if matches!(delay, Delay::NoMajority(_)) {
                 operation.delay = Some(delay);

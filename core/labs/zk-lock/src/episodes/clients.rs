@@ -28,9 +28,11 @@ impl Episodes {
         let (Some(episode), Some(server)) = (client.episode, client.server) else { return false };
         let is_unaffected =
             |peer: &NodeId| *peer != event.record.node && event.log.faults().obstacle(*peer, node).is_none();
+        let is_releasing = self.facts(episode).last().is_some_and(|(_, fact)| *fact == Fact::Left)
+            && self.queues.nodes.first().is_some_and(|first| first.client == node);
+        let is_repair = matches!(event.record.kind, RecordKind::Resume | RecordKind::Restart | RecordKind::Heal);
         !matches!(event.record.kind, RecordKind::Drop | RecordKind::Act)
-            && client.held_claim().is_some()
-            && !client.jobs.is_empty()
+            && (client.held_claim().is_some() && !client.jobs.is_empty() || is_releasing && is_repair)
             && [node, server, event.cx.ctx.setup.file_node()].iter().all(is_unaffected)
             && self.leader().as_ref().is_some_and(is_unaffected)
             && !self.facts(episode).iter().any(|(_, fact)| matches!(fact, Fact::MessageLost | Fact::Stalled(_)))

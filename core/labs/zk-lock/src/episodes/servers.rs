@@ -69,7 +69,8 @@ impl Episodes {
         let is_first = self.queues.of_lock(&node.lock).next().is_some_and(|first| first.path == node.path);
         // "First in the queue" would be read before the turn that has emptied the queue.
         let follows_later_turn = is_first && self.last_turn.is_some_and(|(turn, _)| turn > episode);
-        if follows_later_turn || self.client(client).is_between_turns && obstacle.is_none() {
+        let is_routine = obstacle.or(event.log.faults().obstacle(client, event.record.node)).is_none();
+        if follows_later_turn || self.client(client).is_between_turns && is_routine {
             return;
         }
         let is_overtaken = ahead.is_some_and(|ahead| self.client(ahead).queued_request > Some(episode));

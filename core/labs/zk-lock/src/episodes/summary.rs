@@ -41,6 +41,9 @@ pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count
         let subject = if actors.len() == 1 { "It writes" } else { "They write" };
         clauses.add_sentence(format!("{subject} {}", list_values(&values)));
     }
+    if is_turn(kind) && count_of(&|_, fact| fact == Fact::Left) + 1 == count {
+        clauses.add_sentence("One turn is not over yet");
+    }
     let exclusive_count = count_of(&|id, fact| {
         matches!((fact, note_at(cx, id)), (Fact::Granted { rival: None, .. }, Some(Note::Lock(lock)))
             if lock.mode == LockMode::Exclusive && *lock.path == *DEFAULT_LOCK_PATH)

@@ -201,6 +201,9 @@ impl Writer<'_, '_> {
                 }
             }
             (Fact::Left, Some(Note::Lock(lock))) => match (lock.status == LockStatus::Lost, lock.was_granted) {
+                (false, true) if self.is_followed_by(id, |fact| matches!(fact, Fact::Stalled(_))) => {
+                    format!("asks to release {}", lock_name(&lock.path))
+                }
                 (false, true) if lock.mode == LockMode::Shared => {
                     format!("releases its share of {}", lock_name(&lock.path))
                 }
@@ -356,12 +359,11 @@ pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) 
     for (reason, losses) in reasons {
         let first @ (noun, from, to) = identify(losses[0]);
         let name = |node| if node == cx.ctx.setup.file_node() { "the file" } else { cx.ctx.name(node) };
-        let message = format!("A {noun} from {} to {}", name(from), name(to));
+        let message = format!("{noun} from {} to {}", name(from), name(to));
         clauses.add_sentence(match losses.len() {
-            1 => format!("{message} is lost {reason}"),
+            1 => format!("A {message} is lost {reason}"),
             count if losses.iter().all(|loss| identify(loss) == first) => {
-                let times = if count == 2 { "twice".into() } else { count_in_words(count, "", "times") };
-                format!("{message} is lost {times} {reason}")
+                format!("{} of a {message} are lost {reason}", capitalised(&count_in_words(count, "", "copies")))
             }
             count => capitalised(&format!("{} are lost {reason}", count_in_words(count, "", "requests or replies"))),
         });

@@ -113,7 +113,7 @@ impl Writer<'_, '_> {
             MissingVote::StaleTerm => return "its term is out of date".into(),
             MissingVote::LogBehind => return "its log is behind".into(),
             MissingVote::Lost => return format!("lost messages leave it with {}", votes(campaign)),
-            MissingVote::HasLeader => return "others still have a leader".into(),
+            MissingVote::HasLeader => return "others have heard from a leader too recently".into(),
             MissingVote::Unreachable => ("is out of reach", "are out of reach"),
             MissingVote::AlreadyVoted => ("has already voted", "have already voted"),
             MissingVote::NotVoter => ("refuses to vote", "refuse to vote"),

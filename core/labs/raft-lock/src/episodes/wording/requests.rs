@@ -111,10 +111,12 @@ impl Writer<'_, '_> {
                 let retry = if operation.commit.is_some() { ", so it retries" } else { "" };
                 match operation.losses as usize {
                     count @ 2.. => {
-                        format!(
-                            " {}, the first {reason}.",
-                            capitalised(&count_in_words(count, "", "attempts are lost"))
-                        )
+                        let losses = capitalised(&count_in_words(count, "", "requests or replies are lost"));
+                        match self.loss_reason(operation.last_loss.unwrap_or(loss)) {
+                            last if last != reason => format!(" {losses}: the first {reason}, and the last {last}."),
+                            _ if count == 2 => format!(" {losses} {reason}."),
+                            _ => format!(" {losses}, the first {reason}."),
+                        }
                     }
                     _ if self.answer(Some(loss)).is_some() => {
                         format!(" A redirect from {} is lost {reason}{retry}.", self.name(route.from))
