@@ -32,7 +32,7 @@ const FOLD_STRETCH: f32 = 5.0;
 /// The share of the picture's width that open steps claim at most, with whole headings and without.
 const OPEN_SHARE_MAX: [f32; 2] = [0.36, 0.26];
 /// Their spare room compared with that of all other steps, in the same two cases.
-const OPEN_STRETCH_RATIO_MAX: [f32; 2] = [3.0, 0.8];
+const OPEN_STRETCH_RATIO_MAX: [f32; 2] = [3.0, 0.3];
 /// The least width of one message delay in an open step, and its share of spare room.
 const OPEN_DELAY_PX: f32 = 90.0;
 const OPEN_STRETCH: f32 = 8.0;
@@ -316,6 +316,14 @@ impl Collector<'_> {
             // An author's step needs room for its number.
             _ if self.view.excerpt.has(item.id) && item.half_width > 0.0 => (0.0, 2.0),
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),
+            // A state that outlasts a round, such as that of an old leader, must not end behind the bar.
+            _ if item.band.is_some()
+                && plan.bar_of(before.id).is_some()
+                && plan.bar_of(item.id).is_none()
+                && delays > 1.0 =>
+            {
+                (BAR_WIDTH + MARK_SPACING / 2.0, delays)
+            }
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
             // A partition's outline must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {

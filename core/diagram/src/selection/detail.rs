@@ -63,22 +63,21 @@ impl DetailChooser<'_> {
             DetailLevel::Automatic if hints.groups_need_overview && self.groups_to_expand(view).is_empty() => {
                 DetailLevel::Overview
             }
-            DetailLevel::Automatic if !view.excerpt.is_authored(self.run) && self.has_delayed_column() => {
+            DetailLevel::Automatic if !view.excerpt.is_authored(self.run) && self.has_misleading_columns() => {
                 DetailLevel::Overview
             }
             level => level,
         }
     }
 
-    /// Whether a summary would have a step's column at its request, although it is served only later.
-    fn has_delayed_column(&self) -> bool {
-        let mut delayed = self
-            .story
-            .log
-            .episodes()
-            .iter()
-            .filter_map(|episode| episode.request.filter(|request| *request < episode.first));
-        delayed.any(|request| self.index.hints.record(request).is_some_and(|hints| hints.column.is_some()))
+    /// Whether a summary's columns would not match the steps: a request is served only later, or a fault has no column.
+    fn has_misleading_columns(&self) -> bool {
+        let has_column = |request| self.index.hints.record(request).is_some_and(|hints| hints.column.is_some());
+        let has_faults = !self.index.changes().is_empty();
+        let mut episodes = self.story.log.episodes().iter();
+        episodes.any(|episode| {
+            episode.request.is_some_and(|request| (has_faults || request < episode.first) && has_column(request))
+        })
     }
 
     /// Whether arrows are hard to follow even if they have room. An author may want a round in which all talk to all.
