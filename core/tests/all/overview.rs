@@ -213,13 +213,13 @@ fn a_resent_message_starts_after_the_partition_that_stopped_it() {
 fn overlapping_episodes_are_told_without_contradiction() {
     for (scenario, expected) in [
         (include_str!("../fixtures/stories/crossing-messages.json"), "It arrives after P3 sends m6."),
-        (include_str!("../fixtures/stories/resumed-in-time.json"), "By the time it arrives, P1 can be reached again."),
+        (include_str!("../fixtures/stories/resumed-in-time.json"), "By the time it reaches P1, the fault is over."),
         (include_str!("../fixtures/stories/resent-dependency.json"), "P2, P3 and P4 deliver C and D."),
         (include_str!("../fixtures/stories/lost-delivery.json"), "on another attempt"),
         (include_str!("../fixtures/stories/cut-off-creator.json"), "is first in the queue. Five"),
         (include_str!("../fixtures/stories/stalled-release.json"), "asks to release the lock"),
         (include_str!("../fixtures/stories/restart-with-backlog.json"), "P1 restarts. It has yet to catch up."),
-        (include_str!("../fixtures/stories/lost-redirects.json"), "Two requests or replies are lost in the network."),
+        (include_str!("../fixtures/stories/lost-redirects.json"), "two requests or replies are lost in the network."),
     ] {
         let steps: Vec<String> =
             Story::of(&run(parse_scenario(scenario))).steps.into_iter().map(|step| step.text).collect();

@@ -204,7 +204,7 @@ impl StepWriter<'_> {
             RecordKind::Restart => "It remembers only what is on its disk.",
             RecordKind::Pause => "Its messages and timers have to wait.",
             RecordKind::Resume => "It handles messages again.",
-            RecordKind::Partition => "No message gets across.",
+            RecordKind::Partition => "Until this heals, no message gets across.",
             RecordKind::Heal => "Messages get across again.",
             _ => return None,
         };

@@ -298,7 +298,7 @@ impl<'a> ItemWriter<'a> {
         let waits =
             agree(item.recipients.len(), "It waits at", agree(paused.len(), "A copy waits at", "Copies wait at"));
         let cases = [
-            (direct.shared_with(item.unreachable), "By the time it arrives,", " can be reached again"),
+            (direct.shared_with(item.unreachable), "By the time it reaches", ", the fault is over"),
             (paused, waits, agree(paused.len(), ", which is paused", ", which are paused")),
             (running.without(in_flight), "On the way to", ", it waits behind an earlier message"),
             (in_flight, "It has yet to reach", ""),

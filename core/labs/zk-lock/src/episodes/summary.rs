@@ -189,14 +189,14 @@ impl Episodes {
 
     pub(super) fn describe_file_and_leader(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
         let lost = (cx.ctx.setup.initial_counter + self.increment_count).saturating_sub(self.counter);
-        let lost = count_in_words(lost as usize, "increment", "increments");
+        let lost = count_in_words(lost as usize, "lost update", "lost updates");
         let leader = self.leader().filter(|&leader| log.faults().status(leader) == Status::Up);
         let clauses = [
             Some(leader.map_or("There is no working leader".into(), |leader| {
                 format!("{} leads in epoch {}", cx.ctx.name(leader), self.epoch)
             })),
             self.line_count.map(|count| format!("the file has {}", count_in_words(count as usize, "line", "lines"))),
-            (self.increment_count > 0).then(|| format!("the counter is {}, with {lost} lost", self.counter)),
+            (self.increment_count > 0).then(|| format!("the counter is {}, with {lost}", self.counter)),
         ];
         join_with_and(clauses.into_iter().flatten()) + "."
     }

@@ -235,7 +235,7 @@ impl Writer<'_, '_> {
             (Fact::Suspended { obstacle, has_lost_heartbeat }, Some(Note::Connection(connection))) => {
                 // Either of the two may be the one that is cut off.
                 let server = with_obstacle(name(connection.server), obstacle.filter(|obstacle| *obstacle != "cut off"));
-                let reason = if has_lost_heartbeat && obstacle.is_none() { " after a lost heartbeat" } else { "" };
+                let reason = if has_lost_heartbeat && obstacle.is_none() { " after a loss of heartbeats" } else { "" };
                 format!("loses its connection to {server}{reason}")
             }
             (Fact::SessionLost { is_told: true }, _) => "learns that its session has expired".into(),

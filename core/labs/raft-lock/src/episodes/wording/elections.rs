@@ -22,7 +22,7 @@ impl Writer<'_, '_> {
         let mut wording = self.describe_result(episode, election)?;
         if election.follows_lost_heartbeat {
             let name = self.name(election.campaigns[0].server);
-            wording.text.insert_str(0, &format!("{name} times out after a lost heartbeat. "));
+            wording.text.insert_str(0, &format!("{name} times out after a loss of heartbeats. "));
         }
         Some(wording)
     }

@@ -111,11 +111,11 @@ impl Writer<'_, '_> {
                 let retry = if operation.commit.is_some() { ", so it retries" } else { "" };
                 match operation.losses as usize {
                     count @ 2.. => {
-                        let losses = capitalised(&count_in_words(count, "", "requests or replies are lost"));
+                        let losses = format!("At first, {}", count_in_words(count, "", "requests or replies are lost"));
                         match self.loss_reason(operation.last_loss.unwrap_or(loss)) {
-                            last if last != reason => format!(" {losses}: the first {reason}, and the last {last}."),
+                            last if last != reason => format!(" {losses}: one {reason}, and another {last}."),
                             _ if count == 2 => format!(" {losses} {reason}."),
-                            _ => format!(" {losses}, the first {reason}."),
+                            _ => format!(" {losses}, at least two of them {reason}."),
                         }
                     }
                     _ if self.answer(Some(loss)).is_some() => {
@@ -130,7 +130,7 @@ impl Writer<'_, '_> {
             Some(Delay::Unavailable(server, state)) => format!(" It tries {}, which is {state}.", self.name(server)),
             Some(Delay::NoLeader) => format!(" It finds no leader{at_first}."),
             Some(Delay::NoMajority(leader)) => format!(" It tries {}, which has no majority.", self.name(leader)),
-            Some(Delay::Replication) => " A loss between the servers delays it.".into(),
+            Some(Delay::Replication) => " Message loss between the servers delays it.".into(),
         }
     }
 
