@@ -23,6 +23,8 @@ pub(super) const WORD_PADDING: f32 = 15.0;
 pub(super) const HEADING_PADDING: f32 = 36.0;
 /// The room that a state's letter always gets on a track.
 const LETTER_PX: f32 = 22.0;
+/// In an overview, the least room for a state that lasts longer than a message takes.
+const BAND_PX_MIN: f32 = 6.0;
 /// The room for a step's number in an overview, and after its heading.
 const NUMBER_PX: f32 = 22.0;
 const HEADING_GAP: f32 = 10.0;
@@ -324,6 +326,8 @@ impl Collector<'_> {
             {
                 (BAR_WIDTH + MARK_SPACING / 2.0, delays)
             }
+            // A wait between two turns must not vanish.
+            _ if item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0 => (BAND_PX_MIN, 0.4 * delays),
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
             // A partition's outline must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
