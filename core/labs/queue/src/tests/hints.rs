@@ -48,5 +48,10 @@ fn a_track_follows_one_queue() {
         bands("owner-crash-before", 1, "orders"),
         "Owns orders | Owns orders: tea is ready | - | Catching up | - | Owns orders"
     );
-    assert_eq!(bands("join", 3, "carts"), "Joining | Has a copy of for carts in carts | Owns carts");
+}
+
+#[test]
+fn many_queues_share_one_band() {
+    let withdraws_tracks = |id| hints_of(id).1.iter().any(|hint| matches!(hint, TrackHint::Withdraw));
+    assert_eq!(["intro", "join"].map(withdraws_tracks), [false, true]);
 }
