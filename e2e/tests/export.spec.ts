@@ -78,7 +78,7 @@ test('a run is saved in several formats, and files open from the menu or by a dr
   }, svg);
   expect(svg, 'the print theme has no colours').not.toMatch(/#(?!(..)\1\1)[0-9a-f]{6}/);
   expect(parsed.error).toBeNull();
-  expect(parsed.texts).toEqual(expect.arrayContaining(['P1', 'P2', 'P3', '(1,0,0)', expect.stringMatching(/^m\d$/)]));
+  expect(parsed.texts).toEqual(expect.arrayContaining(['P1', 'P2', 'P3', expect.stringMatching(/^m\d$/)]));
   expect(parsed.lines).toBeGreaterThan(10);
   expect((JSON.parse(parsed.scenario) as { acts: unknown[] }).acts).toHaveLength(10);
   expect((await save(page, 'JSON lines', 'Whole run')).suggestedFilename()).toBe('textbook.jsonl');
