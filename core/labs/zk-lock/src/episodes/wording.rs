@@ -360,13 +360,16 @@ pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) 
         let first @ (noun, from, to) = identify(losses[0]);
         let name = |node| if node == cx.ctx.setup.file_node() { "the file" } else { cx.ctx.name(node) };
         let message = format!("{noun} from {} to {}", name(from), name(to));
-        clauses.add_sentence(match losses.len() {
-            1 => format!("A {message} is lost {reason}"),
+        let sentence = match losses.len() {
+            1 => format!("a {message} is lost {reason}"),
             count if losses.iter().all(|loss| identify(loss) == first) => {
-                format!("{} of a {message} are lost {reason}", capitalised(&count_in_words(count, "", "copies")))
+                format!("{} of a {message} are lost {reason}", count_in_words(count, "", "copies"))
             }
-            count => capitalised(&format!("{} are lost {reason}", count_in_words(count, "", "requests or replies"))),
-        });
+            count => format!("{} are lost {reason}", count_in_words(count, "", "requests or replies")),
+        };
+        // Losses are told last, even if the outcome follows them.
+        let is_overcome = facts.last().is_some_and(|(_, fact)| *fact != Fact::MessageLost);
+        clauses.add_sentence(if is_overcome { format!("Along the way, {sentence}") } else { capitalised(&sentence) });
     }
 }
 

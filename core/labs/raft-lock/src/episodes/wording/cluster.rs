@@ -53,8 +53,8 @@ impl Writer<'_, '_> {
             (_, Some(index), _) => {
                 format!("{leader} sends {server} a snapshot up to entry {index}, and {}.", entries(new))
             }
-            (.., 1) => format!("{leader} sends {server} an entry that it lacks."),
-            _ => format!("{leader} sends {server} {} that it lacks.", entries(new)),
+            (.., 1) => format!("{server} gets a missing entry from {leader}."),
+            _ => format!("{server} gets {} from {leader}.", count_in_words(new as usize, "", "missing entries")),
         };
         let heading = match snapshot {
             _ if dropped > 0 => "Overwrite",
