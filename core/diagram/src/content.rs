@@ -89,7 +89,7 @@ impl Content {
             is_dense: false,
             pinned_messages: view.pinned_messages(trace, &pinned),
         };
-        let plan = view.overview().map(Rc::as_ref);
+        let plan = view.overview().map(AsRef::as_ref);
         let mut additions = pinned.clone();
         for &id in content.pinned_messages.iter().filter(|_| plan.is_some()) {
             let message = trace.message(id);

@@ -7,7 +7,7 @@ use lightcone_protocol::TrackOwner;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind, Trace};
 use std::ops::Range;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// The line of one process or group, or one of its tracks.
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ impl Lanes {
                     || messages.iter().any(|message| message.from == node || message.to == node))
         };
         let mut lanes = Lanes { all: Vec::new(), by_node: vec![None; names.len()] };
-        let tracks = view.scale.as_ref().map_or_else(|| hints.tracks.rows(), |scale| Rc::clone(&scale.tracks));
+        let tracks = view.scale.as_ref().map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
         let has_groups = view.folded && (!hints.groups_need_overview || view.overview().is_some());
         for node in index.lane_order(names.len(), &view.order) {
             if lanes.by_node[usize::from(node)].is_some() || view.left_out.contains(&node) && !is_needed(node) {

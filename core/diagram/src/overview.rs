@@ -11,7 +11,7 @@ use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// A repetition of more episodes than this opens only as far as their featured records.
 const OPEN_EPISODES_MAX: usize = 6;
@@ -71,7 +71,7 @@ pub(crate) struct Bar {
 
 #[derive(Debug)]
 pub(crate) struct OverviewPlan {
-    pub(crate) story: Rc<Story>,
+    pub(crate) story: Arc<Story>,
     pub(crate) compression: Compression,
     /// One for each of the story's steps.
     pub(crate) sections: Vec<Section>,
@@ -118,7 +118,7 @@ impl OverviewPlan {
     pub(crate) fn new(
         run: &Run,
         index: &DiagramIndex,
-        story: &Rc<Story>,
+        story: &Arc<Story>,
         compression: Compression,
         open: &[usize],
     ) -> OverviewPlan {
@@ -142,7 +142,7 @@ impl OverviewPlan {
             Section { first: step.first, last, heading: step.heading.clone(), time, detail, is_open }
         };
         let mut plan = OverviewPlan {
-            story: Rc::clone(story),
+            story: Arc::clone(story),
             compression,
             sections: story.steps.iter().enumerate().map(section).collect(),
             records: Vec::new(),
@@ -328,7 +328,7 @@ fn format_times(from_us: u64, to_us: u64) -> String {
 
 impl DiagramView {
     /// A view cannot gain fields, so the plan travels with the scale that was made for it.
-    pub(crate) fn overview(&self) -> Option<&Rc<OverviewPlan>> {
+    pub(crate) fn overview(&self) -> Option<&Arc<OverviewPlan>> {
         self.scale.as_ref()?.overview.as_ref()
     }
 

@@ -9,7 +9,7 @@ use crate::index::TrackRow;
 use crate::overview::OverviewPlan;
 use lightcone_trace::{RecordId, Trace};
 use std::ops::Range;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// A point on the axis whose position is known.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,8 +40,9 @@ pub struct AxisScale {
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
     /// What the scale has made room for, besides what the view says.
-    pub(crate) overview: Option<Rc<OverviewPlan>>,
-    pub(crate) tracks: Rc<[TrackRow]>,
+    /// An `Arc`, because a scale is released as `Send` and `Sync`.
+    pub(crate) overview: Option<Arc<OverviewPlan>>,
+    pub(crate) tracks: Arc<[TrackRow]>,
 }
 
 /// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends it stays level.
@@ -56,14 +57,14 @@ fn interpolate(knots: &[Knot], at: f64, input: fn(&Knot) -> f64, output: fn(&Kno
 
 impl AxisScale {
     /// The scale of an overview until it is fitted, and on an axis that is linear.
-    pub(crate) fn unfitted(plan: OverviewPlan, tracks: Rc<[TrackRow]>) -> AxisScale {
+    pub(crate) fn unfitted(plan: OverviewPlan, tracks: Arc<[TrackRow]>) -> AxisScale {
         AxisScale {
             knots: vec![Knot { units: 0.0, us: 0.0, px: 0.0 }, Knot { units: 1.0, us: 1.0, px: 1.0 }],
             positions: Vec::new(),
             silences: Vec::new(),
             records: 0..RecordId::MAX,
             is_to_scale: true,
-            overview: Some(Rc::new(plan)),
+            overview: Some(Arc::new(plan)),
             tracks,
         }
     }

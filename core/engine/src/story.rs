@@ -17,7 +17,7 @@ use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, NarratorQ
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_trace::RecordId;
 use std::fmt;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// One or more episodes that are told together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub struct Story {
     pub title: String,
     /// The closing sentence, or the scenario's subtitle.
     pub outcome: String,
-    pub log: Rc<EpisodeLog>,
+    pub log: Arc<EpisodeLog>,
     step_of_episode: Vec<Option<u32>>,
 }
 
@@ -79,7 +79,7 @@ enum AnyNarrator {
 #[non_exhaustive]
 pub struct StoryBuilder {
     narrator: AnyNarrator,
-    log: Rc<EpisodeLog>,
+    log: Arc<EpisodeLog>,
     trace_revision: u32,
 }
 
@@ -94,7 +94,7 @@ impl StoryBuilder {
         let narrator = run.store.machine.start_narrator().map(AnyNarrator::Lab);
         StoryBuilder {
             narrator: narrator.unwrap_or_else(|| AnyNarrator::Causal(Box::default())),
-            log: Rc::new(EpisodeLog::new(run.names().len())),
+            log: Arc::new(EpisodeLog::new(run.names().len())),
             trace_revision: run.trace().revision(),
         }
     }
@@ -113,7 +113,7 @@ impl StoryBuilder {
             title: writer.title(&steps),
             outcome: writer.outcome(),
             steps,
-            log: Rc::clone(&self.log),
+            log: Arc::clone(&self.log),
             step_of_episode,
         }
     }
@@ -123,7 +123,7 @@ impl StoryBuilder {
         if self.trace_revision != run.trace().revision() || end < self.log.record_count() {
             *self = StoryBuilder::new(run);
         }
-        let (log, records) = (Rc::make_mut(&mut self.log), run.store.records());
+        let (log, records) = (Arc::make_mut(&mut self.log), run.store.records());
         match &mut self.narrator {
             AnyNarrator::Lab(narrator) => run.store.machine.find_episodes(&mut **narrator, records, end, log),
             AnyNarrator::Causal(narrator) => {

@@ -12,6 +12,7 @@ use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, Record, RecordId, Record
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The kind of all messages in a lab that does not tell them apart.
 const UNNAMED_KIND: &str = "message";
@@ -33,7 +34,7 @@ pub(crate) struct RecordHints {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BandStart {
     pub(crate) record: RecordId,
-    pub(crate) band: Option<Rc<BandHint>>,
+    pub(crate) band: Option<Arc<BandHint>>,
 }
 
 #[derive(Clone, Debug)]
@@ -217,7 +218,7 @@ impl HintTable {
             Hint::GroupBand(group, band) => drop(push_band(&mut self.bands[self.processes.len() + group], id, band)),
             Hint::Footnote(node, text) => {
                 if let Some(BandStart { band: Some(band), .. }) = self.bands[usize::from(node)].last_mut() {
-                    Rc::make_mut(band).footnote = Some(text.clone());
+                    Arc::make_mut(band).footnote = Some(text.clone());
                 }
                 if let Some(band) = &mut self.processes[usize::from(node)].running_band {
                     band.footnote = Some(text);
@@ -337,7 +338,7 @@ fn starts_among<'a>(all: &'a [BandStart], records: &Range<RecordId>) -> &'a [Ban
 pub(super) fn push_band(starts: &mut Vec<BandStart>, record: RecordId, band: Option<BandHint>) -> bool {
     let is_new = starts.last().and_then(|start| start.band.as_deref()) != band.as_ref();
     if is_new {
-        starts.push(BandStart { record, band: band.map(Rc::new) });
+        starts.push(BandStart { record, band: band.map(Arc::new) });
     }
     is_new
 }

@@ -8,6 +8,7 @@ use lightcone_trace::hints::BandHint;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// Later subjects all count as one, which has no band.
 const SUBJECTS_MAX: usize = 64;
@@ -27,7 +28,7 @@ pub(crate) struct TrackRow {
     /// `None` for the row of all subjects that have none of their own.
     pub(crate) subject: Option<SubjectId>,
     /// Empty if the run has only one subject.
-    pub(crate) label: Rc<str>,
+    pub(crate) label: Arc<str>,
     /// The band until the track is declared, which a run that is playing may not have reached.
     pub(crate) initial: BandStart,
 }
@@ -60,7 +61,7 @@ impl TrackTable {
             TrackHint::Declare(owner, subject, band) => {
                 let subject = self.intern(subject);
                 self.tracks.entry(owner).or_default().entry(subject).or_insert_with(|| {
-                    let mut starts = vec![BandStart { record: 0, band: band.clone().map(Rc::new) }];
+                    let mut starts = vec![BandStart { record: 0, band: band.clone().map(Arc::new) }];
                     for &(record, status) in self.status_changes.get(&owner).into_iter().flatten() {
                         push_band(&mut starts, record, band_with_status(band.as_ref(), status));
                     }
@@ -102,7 +103,7 @@ impl TrackTable {
     }
 
     /// The tracks that change most often, for each lane in the order of their names.
-    pub(crate) fn rows(&self) -> Rc<[TrackRow]> {
+    pub(crate) fn rows(&self) -> Arc<[TrackRow]> {
         let rows_max = (ROWS_MAX / self.tracks.len().max(1)).clamp(LANE_ROWS.0, LANE_ROWS.1);
         let mut rows = Vec::new();
         for (&owner, tracks) in &self.tracks {
@@ -116,7 +117,7 @@ impl TrackTable {
             rows.extend(chosen.iter().map(|id| TrackRow {
                 owner,
                 subject: Some(*id),
-                label: if self.subjects.len() > 1 { Rc::clone(&self.subjects[usize::from(*id)]) } else { "".into() },
+                label: if self.subjects.len() > 1 { Arc::from(&*self.subjects[usize::from(*id)]) } else { "".into() },
                 initial: tracks[id].starts[0].clone(),
             }));
             if chosen.len() < tracks.len() {

@@ -9,7 +9,7 @@ use crate::theme::ColourRole;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{RecordId, RecordKind};
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// The width of a column of the density picture.
 const COLUMN_PX: f32 = 2.0;
@@ -68,16 +68,16 @@ impl RowLayout<'_> {
                     y: self.lane_y(lane),
                     from: left,
                     to,
-                    hint: Rc::clone(hint),
+                    hint: Arc::clone(hint),
                     is_darker: false,
                 }));
             } else if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
                 let hint = match hint.shape {
                     BandShape::Solid if !self.view.shares_marks() || is_folded => {
-                        Rc::new(BandHint { shape: BandShape::Plain, footnote: None, ..BandHint::clone(hint) })
+                        Arc::new(BandHint { shape: BandShape::Plain, footnote: None, ..BandHint::clone(hint) })
                     }
-                    _ => Rc::clone(hint),
+                    _ => Arc::clone(hint),
                 };
                 let is_darker = is_idle && idle_count % 2 == 0;
                 self.bands.push(BandSpan { y: self.lane_y(lane), from: left, to, hint, is_darker });
@@ -99,18 +99,18 @@ impl RowLayout<'_> {
         let name = self.index.hints.record(focus).and_then(|hints| hints.name.as_deref());
         let band = |hue: Hue, word: &str| {
             let long = name.filter(|_| self.view.folded).map(|name| format!("{word} of {name}"));
-            Rc::new(BandHint { wordings: long.into_iter().chain([word.into()]).collect(), hue, ..BandHint::default() })
+            Arc::new(BandHint { wordings: long.into_iter().chain([word.into()]).collect(), hue, ..BandHint::default() })
         };
         let (past, future) = (band(Hue::Blue, "Past"), band(Hue::Green, "Future"));
         for lane in 0..self.content.lanes.all.len() {
             let lane_marks = || self.content.marks.iter().filter(move |mark| mark.lane == lane).map(|mark| mark.id);
             let last_past = lane_marks().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
             let first_future = lane_marks().find(|&id| id == focus || happened_before(self.trace, focus, id));
-            let span = |from: f32, to: f32, hint: &Rc<BandHint>| BandSpan {
+            let span = |from: f32, to: f32, hint: &Arc<BandHint>| BandSpan {
                 y: self.lane_y(lane),
                 from: from.max(self.plot.x),
                 to: to.min(self.plot_end()),
-                hint: Rc::clone(hint),
+                hint: Arc::clone(hint),
                 is_darker: false,
             };
             let before = last_past.map(|id| span(self.plot.x, self.projection.x_of(id), &past));

@@ -5,7 +5,7 @@ use crate::index::BandStart;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, Hue};
 use std::ops::Range;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// Joins idle bands in a row that have the same shortest wording, such as those of a follower in several terms.
 pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
@@ -13,7 +13,7 @@ pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
         start.band.as_ref().filter(|band| band.hue == Hue::Grey)?.wordings.last()
     }
     let merge = |similar: &[BandStart]| match idle_word(&similar[0]).filter(|_| similar.len() > 1) {
-        Some(word) => BandStart { record: similar[0].record, band: Some(Rc::new(BandHint::new(Hue::Grey, &[word]))) },
+        Some(word) => BandStart { record: similar[0].record, band: Some(Arc::new(BandHint::new(Hue::Grey, &[word]))) },
         None => similar[0].clone(),
     };
     starts.chunk_by(|a, b| idle_word(a).is_some() && idle_word(a) == idle_word(b)).map(merge).collect()
@@ -32,12 +32,12 @@ pub(crate) fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart], know
         let wordings = range_wordings(first, last, similar.len());
         let names_last_state = wordings.iter().any(|text| text.contains('…'));
         let band = BandHint { wordings, hue: first.hue, ..BandHint::default() };
-        merged.push(BandStart { record: *record, band: Some(Rc::new(band)) });
+        merged.push(BandStart { record: *record, band: Some(Arc::new(band)) });
         // A state that outlasts the next step gets its own words back.
         let later = plan.story.step_at(*record).and_then(|fold| plan.sections.get(fold + 1));
         let end = chunks.peek().map_or(known_records, |next| next[0].record);
         if let Some(later) = later.filter(|later| later.last < end && !names_last_state) {
-            merged.push(BandStart { record: later.first, band: Some(Rc::clone(last)) });
+            merged.push(BandStart { record: later.first, band: Some(Arc::clone(last)) });
         }
     }
     merged

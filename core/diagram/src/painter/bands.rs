@@ -7,7 +7,7 @@ use crate::marks::rounded_rect;
 use crate::scene::{Rect, Shape, TextAnchor};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
-use std::rc::Rc;
+use std::sync::Arc;
 
 const CORNER_RADIUS: f32 = 4.0;
 const SLIVER_PX_MIN: f32 = 3.5;
@@ -25,7 +25,7 @@ pub(crate) struct BandSpan {
     pub(crate) y: f32,
     pub(crate) from: f32,
     pub(crate) to: f32,
-    pub(crate) hint: Rc<BandHint>,
+    pub(crate) hint: Arc<BandHint>,
     /// Whether it is the second of two idle bands in a row, which is a shade darker.
     pub(crate) is_darker: bool,
 }

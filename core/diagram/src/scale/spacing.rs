@@ -14,7 +14,7 @@ use crate::painter::MARK_SPACING;
 use crate::{Axis, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
 const SLANT_PX: f32 = 7.0;
@@ -105,8 +105,8 @@ pub(crate) struct Spacing {
     heading_saving: f32,
     /// Whether a label fits below each lane. Between two tracks, none does.
     label_gaps: Vec<bool>,
-    overview: Option<Rc<OverviewPlan>>,
-    tracks: Rc<[TrackRow]>,
+    overview: Option<Arc<OverviewPlan>>,
+    tracks: Arc<[TrackRow]>,
 }
 
 impl Spacing {
@@ -337,7 +337,7 @@ impl Spacing {
             silences: self.silences(&placement.px),
             records: self.records.clone(),
             overview: self.overview.clone(),
-            tracks: Rc::clone(&self.tracks),
+            tracks: Arc::clone(&self.tracks),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
     }

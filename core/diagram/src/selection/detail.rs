@@ -10,6 +10,7 @@ use lightcone_engine::story::Story;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The most crossings of arrows in a clear picture: where some of them are only repetition, and otherwise.
 const CROSSINGS_MAX: [usize; 2] = [30, 70];
@@ -45,7 +46,7 @@ impl DetailRequest {
 pub(super) struct DetailChooser<'a> {
     pub(super) run: &'a Run,
     pub(super) index: &'a DiagramIndex,
-    pub(super) story: &'a Rc<Story>,
+    pub(super) story: &'a Arc<Story>,
     pub(super) request: &'a DetailRequest,
 }
 

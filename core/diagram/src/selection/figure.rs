@@ -16,7 +16,7 @@ use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::ops::Range;
-use std::rc::Rc;
+use std::sync::Arc;
 use strum::VariantArray;
 
 /// A figure fits on an A4 page with its caption.
@@ -170,7 +170,7 @@ pub fn fit_story_figure(
     request: FigureRequest,
     detail: &DetailRequest,
 ) -> DiagramView {
-    let story = &Rc::new(if base.folded || request.shows_steps { Story::of(run) } else { Story::default() });
+    let story = &Arc::new(if base.folded || request.shows_steps { Story::of(run) } else { Story::default() });
     let (trace, chooser) = (run.trace(), DetailChooser { run, index, story, request: detail });
     let bound = |units: f64| index.first_record_after(base.axis, trace, units);
     let filtered = index.filter().and_then(RecordFilter::ends).map(|(first, last)| first..last + 1);

@@ -11,6 +11,7 @@ use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// On screen, users act on idle lanes too. So they are hidden only if there are more lanes than this.
 const UNCROWDED_LANES_MAX: usize = 5;
@@ -45,7 +46,7 @@ impl Framing {
             run,
             index,
             view,
-            &Rc::new(Story::of(run)),
+            &Arc::new(Story::of(run)),
             &DetailRequest::new(DetailLevel::Summary, Vec::new()),
         )
     }
@@ -55,7 +56,7 @@ impl Framing {
         run: &Run,
         index: &DiagramIndex,
         mut view: DiagramView,
-        story: &Rc<Story>,
+        story: &Arc<Story>,
         request: &DetailRequest,
     ) -> Framing {
         let chooser = DetailChooser { run, index, story, request };

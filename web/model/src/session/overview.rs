@@ -88,7 +88,7 @@ impl Session {
 
     /// Opens or closes one of the story's steps, or else the current one.
     pub(super) fn toggle_step(&mut self, step: Option<usize>) {
-        let story = std::rc::Rc::clone(&self.story.episodes);
+        let story = std::sync::Arc::clone(&self.story.episodes);
         let open: Vec<usize> =
             self.open_steps().iter().filter_map(|&id| story.step_of(id).or(story.step_at(id))).collect();
         let step = step.or(open.first().copied()).or(story.step_at(self.run.position().saturating_sub(1)));

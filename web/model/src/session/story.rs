@@ -7,7 +7,7 @@ use lightcone_core::engine::story::{Story, StoryBuilder};
 use lightcone_core::protocol::episodes::EpisodeKind;
 use lightcone_core::scenario::{Scenario, Step, TITLE_BYTES_MAX};
 use lightcone_core::trace::{RecordId, RecordKind};
-use std::rc::Rc;
+use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoryStep {
@@ -22,7 +22,7 @@ pub struct StoryStep {
 /// The steps of a run, in its order.
 #[derive(Default)]
 pub(super) struct StoryState {
-    pub episodes: Rc<Story>,
+    pub episodes: Arc<Story>,
     pub steps: Vec<StoryStep>,
     /// One sentence for each step of the scenario that cannot be shown.
     problems: Vec<String>,
@@ -111,7 +111,7 @@ impl Session {
         };
         self.story = StoryState {
             steps: resolved.stops(&story).into_iter().zip(resolved.events).map(step).collect(),
-            episodes: Rc::new(story),
+            episodes: Arc::new(story),
             problems: resolved.problems,
             is_builtin: self.builtin_id.is_some() && run.scenario().builtin().is_some(),
             key: self.story_key(),

@@ -6,7 +6,7 @@ use crate::painter::{BandSpan, Painter, SMALL_FONT, TextStyle};
 use crate::theme::ColourRole;
 use lightcone_log_import::{Band, BandTone, Execution};
 use lightcone_trace::hints::{BandHint, Hue};
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// How far a band starts before the mark of its first event.
 const LEAD_PX: f32 = 9.0;
@@ -31,7 +31,7 @@ impl LogGeometry {
                 let mut wordings = band.wordings.clone();
                 wordings.pop_if(|last| to - from >= WIDE_PX && last.len() == 1 && band.wordings.len() > 1);
                 let hint = BandHint { wordings, hue: hue(band.tone), ..BandHint::default() };
-                spans.push(BandSpan { y, from, to, hint: Rc::new(hint), is_darker: false });
+                spans.push(BandSpan { y, from, to, hint: Arc::new(hint), is_darker: false });
             }
         }
         spans.reverse();
