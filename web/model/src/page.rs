@@ -16,6 +16,7 @@ mod open_run;
 mod recent_runs;
 mod saved_files;
 mod screen;
+mod stale_commands;
 mod startup;
 mod url_sync;
 mod visibility;

@@ -1,6 +1,7 @@
 //! Everything that can happen to the page, and the work that follows each event.
 
 use super::canvases::DiagramSizeKey;
+use super::stale_commands::{fits_run, has_menu_target};
 use super::{KeyPress, Page, PageMode, WorkerRole};
 use crate::branches::BranchCommand;
 use crate::command::Command;
@@ -75,6 +76,7 @@ impl Page {
                 // The panes measure themselves when the store changes.
                 self.store.change(|s| s.has_length_changed(width).then(|| s.set_diagram_length(width)));
             }
+            Message::Command(command) if !fits_run(&self.store.read(), &command) => return false,
             Message::Command(command) if command.is_frequent_view_change() => {
                 // The diagram updates immediately; the panels are throttled.
                 self.handle_command(command);
@@ -101,6 +103,7 @@ impl Page {
             Message::RenderPanels => return self.throttle.on_timer_expired(),
             Message::Navigated => self.on_navigation(),
         }
+        self.dialogs.context_menu.take_if(|menu| !has_menu_target(&self.store.read(), menu.target));
         script::after_change(self);
         guide::check_progress(self);
         // The list of steps is rendered before the diagram is painted.

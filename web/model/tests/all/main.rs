@@ -41,6 +41,7 @@ mod script_panel;
 mod sharing;
 mod shortcuts;
 mod situations;
+mod stale_commands;
 mod tables;
 mod undo;
 mod visibility;
