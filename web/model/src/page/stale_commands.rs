@@ -1,7 +1,7 @@
 //! Recognises commands that were meant for a run that has since been replaced.
 //!
-//! Yew lets the browser handle input between rendering the root and its children, and the diagram is painted in the next
-//! frame. Until then, a click or a hover carries the previous run's ids.
+//! Yew lets the browser handle input between rendering the root and its children. A click in that moment carries
+//! the previous run's ids.
 
 use crate::command::{Command, DrawnArrow, MenuTarget, SessionCommand};
 use crate::script::{NameTarget, ScriptCommand};
