@@ -5,7 +5,7 @@ use lightcone_core::diagram::tooltips::describe_message;
 use lightcone_core::diagram::violation_summary;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
-use lightcone_core::trace::explanation::{ARROWS_MAX, Explanation, Question, first_sentence};
+use lightcone_core::trace::explanation::{ARROWS_MAX, Explanation, Question, Topic, first_sentence};
 use lightcone_core::trace::frame::{Ballot, Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
 use lightcone_core::trace::{NONE, RecordKind};
 use std::collections::BTreeSet;
@@ -127,6 +127,24 @@ fn every_waiting_panel_item_has_an_explanation() {
         }
     }
     assert_eq!(labs.len(), 8);
+}
+
+/// A click can come from a view of an earlier moment, or of the previous run.
+#[test]
+fn a_stale_question_refers_only_to_the_past() {
+    let topics = [Topic::Held, Topic::Waiting, Topic::Elected, Topic::Rejected, Topic::Lost];
+    for name in builtin_scenario_names() {
+        let mut run = run_builtin(&name);
+        let (len, nodes) = (run.trace().len(), run.names().len() as u16);
+        for end in [1, len / 2, len] {
+            run.seek(end);
+            let subjects = (0..=nodes).flat_map(|node| [(node, 0), (node, 1), (node, 99)]);
+            for question in subjects.flat_map(|(node, item)| topics.map(|topic| topic.about(node, item))) {
+                let event = run.explain_panel_item(question).map(|explanation| explanation.event);
+                assert!(event.is_none_or(|event| event < run.position()), "{name} at {end}: {question:?}");
+            }
+        }
+    }
 }
 
 #[test]

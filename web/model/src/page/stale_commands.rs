@@ -9,7 +9,8 @@ use crate::session::{DrawCommand, Session};
 use crate::view_state::ViewCommand;
 use lightcone_core::trace::{Action, MessageId, NodeId, RecordId};
 
-/// Whether the run has every process, event, message, operation and switch that the command names.
+/// False if the command's handler would use an id or a name that the run lacks. Handlers that search for their target need
+/// no case here. An id that both runs have is accepted.
 pub(super) fn fits_run(session: &Session, command: &Command) -> bool {
     match command {
         Command::Action(action) => accepts_action(session, action),
@@ -31,7 +32,6 @@ pub(super) fn fits_run(session: &Session, command: &Command) -> bool {
             session.comparison().is_some_and(|comparison| *id < comparison.run.trace().len())
         }
         Command::View(ViewCommand::PlaceCut(handles)) => handles.len() == session.run().names().len(),
-        Command::View(ViewCommand::Highlight(explanation)) => has_record(session, explanation.event),
         Command::Draw(DrawCommand::AddLocalEvent(point)) => has_node(session, point.node),
         Command::Draw(DrawCommand::AddMessage { from, to, .. }) => has_node(session, from.node.max(to.node)),
         _ => true,
@@ -55,7 +55,8 @@ fn accepts_action(session: &Session, action: &Action) -> bool {
     }
     // The same number may now be a process of another role or lab.
     let run = session.run();
-    !matches!(action, Action::Request(_)) || run.scenario().read_action(&action.json(run.names())).is_ok()
+    let depends_on_lab = matches!(action, Action::Request(_) | Action::Timeout { .. } | Action::Timer { .. });
+    !depends_on_lab || run.scenario().read_action(&action.json(run.names())).is_ok()
 }
 
 fn has_ends(session: &Session, arrow: DrawnArrow) -> bool {

@@ -4,6 +4,7 @@ use crate::tab::Tab;
 use lightcone_core::trace::{Action, MessageChange};
 use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand};
 use lightcone_model::requests::options_for_node;
+use lightcone_model::session::{DrawCommand, LanePoint};
 use lightcone_model::view_state::ViewCommand;
 
 fn menu(target: MenuTarget) -> Command {
@@ -21,6 +22,8 @@ fn commands_for_another_run_change_nothing() {
     for command in [
         Command::Action(request),
         Command::Action(Action::Crash(missing)),
+        Command::Action(Action::Timeout { node: 0, timer: "election" }),
+        Command::Draw(DrawCommand::Delete(LanePoint { node: missing, at_us: 0 })),
         Command::Action(Action::Partition(vec![vec![0, missing]])),
         Command::RequestFromArrow { arrow, at_us: None, menu_position: (0, 0) },
         Command::ChangeSentMessage(999, MessageChange::Drop),
