@@ -80,7 +80,7 @@ pub(super) fn explain_panel_item(
     question: Question,
 ) -> Option<Explanation> {
     if question.topic == Topic::Waiting {
-        return Some(explain_handover(past, question.node, &processes[usize::from(question.node)]));
+        return explain_handover(past, question.node, &processes[usize::from(question.node)]);
     }
     let (ctx, id) = (past.ctx, Id { producer: question.node, n: question.item as u32 });
     let (queue, _) =
@@ -128,17 +128,21 @@ pub(super) fn explain_panel_item(
 }
 
 /// Why a broker is still joining or leaving.
-fn explain_handover(past: &PastSearch<'_, Queue>, me: NodeId, process: &ProcessView<'_, Queue>) -> Explanation {
+fn explain_handover(past: &PastSearch<'_, Queue>, me: NodeId, process: &ProcessView<'_, Queue>) -> Option<Explanation> {
+    as_broker(process)?;
     let state = match process.durable.membership.status(me) {
         MemberStatus::Joining => {
             "joining because the other brokers have not all confirmed that it has its share of the messages"
         }
-        _ => "leaving because it serves until the other brokers confirm that they have its messages",
+        MemberStatus::Leaving => {
+            "leaving because it serves until the other brokers confirm that they have its messages"
+        }
+        MemberStatus::Member | MemberStatus::Out => return None,
     };
     let copy = past.last_sent(&|m, x| (m.from == me || m.to == me) && matches!(x, Message::Copy { .. }));
     let arrows = [copy, past.last_sent(&|m, _| m.from == me), past.last_sent(&|m, _| m.to == me)];
-    past.explanation(format!("{} is still {state}.", past.ctx.name(me)), &arrows)
-        .at(past.last_note(me, &|note| matches!(note, Note::Stands(_))))
+    let changed = past.last_note(me, &|note| matches!(note, Note::Stands(_)));
+    Some(past.explanation(format!("{} is still {state}.", past.ctx.name(me)), &arrows).at(changed))
 }
 
 fn produce_request(past: &PastSearch<'_, Queue>, id: Id) -> Option<MessageId> {
