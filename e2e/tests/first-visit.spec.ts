@@ -95,3 +95,15 @@ test('the placeholder matches the first frame, with no layout shift, and is hidd
   await expect(page.getByRole('status')).toBeVisible();
   await expect(page.locator('#loading .hero')).toBeHidden();
 });
+
+test('a card keeps the focus when its link to the guide appears', async ({ page }) => {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route('**/guides/index.json', (route) => released.then(() => route.continue()));
+  await page.goto('./');
+  const card = page.locator('#app').getByRole('link', { name: /^Vector clocks/ });
+  await card.focus();
+  release();
+  await expect(page.getByRole('link', { name: /^Guide to Vector clocks/ })).toBeVisible();
+  await expect(card).toBeFocused();
+});

@@ -92,7 +92,10 @@ fn render_lab_card(spec: &LabSpec, steps: Option<usize>, theme: Theme) -> Html {
                 <h3>{ spec.title }</h3>
                 <p>{ card_text(spec) }</p>
             </a>
-            { steps.map(|steps| guide_link(spec, steps)) }
+            // An `if` keeps its place while empty. With an `Option`, Yew would turn the lab's link into the guide's.
+            if let Some(steps) = steps {
+                { guide_link(spec, steps) }
+            }
         </li>
     }
 }
