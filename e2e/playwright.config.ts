@@ -7,7 +7,9 @@ import { IS_FULL } from './depth.ts';
 const debian = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 const executablePath = process.env.LIGHTCONE_CHROMIUM_PATH || debian.find((file) => existsSync(file));
 
-const fullOnly = IS_FULL ? [] : [/@full(?!-)/];
+// The tag `@site` marks the tests that need the split page, the interpreter or the manual. `@site-too` runs on both pages.
+const BY_SELECTION: Record<string, RegExp[]> = { 'without-site': [/@site(?!-)/], 'only-site': [/^(?!.*@site)/] };
+const leftOut = [...(IS_FULL ? [] : [/@full(?!-)/]), ...(BY_SELECTION[process.env.LIGHTCONE_SELECTION ?? ''] ?? [])];
 
 export default defineConfig({
   testDir: 'tests',
@@ -44,17 +46,19 @@ export default defineConfig({
         '--disable-sync',
         // Pages are short-lived, so optimising the wasm for each one would waste time.
         '--js-flags=--wasm-tiering-budget=1000000000',
+        // Unoptimised, the largest part exceeds Chromium's limit of 8 MB. The full suite tests the release build without this.
+        ...(IS_FULL ? [] : ['--enable-features=WebAssemblyUnlimitedSyncCompilation']),
       ],
     },
   },
   projects: [
-    { name: 'desktop', grepInvert: [/@only-phone/, ...fullOnly], use: { viewport: { width: 1440, height: 900 } } },
+    { name: 'desktop', grepInvert: [/@only-phone/, ...leftOut], use: { viewport: { width: 1440, height: 900 } } },
     ...(IS_FULL ? ['firefox', 'webkit'] : []).map((name) => ({ name, testDir: 'engines' })),
     // Only layout and touch differ on a phone, so it runs only the tests that ask for it.
     {
       name: 'phone',
       grep: IS_FULL ? /@(only-|full-)?phone/ : /@(only-)?phone/,
-      grepInvert: fullOnly,
+      grepInvert: leftOut,
       use: { viewport: { width: 390, height: 844 }, hasTouch: true },
     },
   ],

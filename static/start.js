@@ -1,5 +1,5 @@
-// Shows the cards of the start screen before the app has loaded, and gives the app their pictures. xtask puts this file
-// into the page of the split build, and calls `installStartScreen` with the file that `lightcone-prerender` has written.
+// Shows the cards of the start screen before the app has loaded, and gives the app their pictures. The build puts this
+// file into the page.
 
 /**
  * @typedef {object} Card
@@ -28,28 +28,25 @@ function renderCard({ lab, title, text, link }) {
   return item;
 }
 
-/** @param {string} file */
-export function installStartScreen(file) {
-  /** @type {Promise<Card[]> | undefined} */
-  let download;
-  /** @returns {Promise<Card[]>} None if the download fails. The app's own cards then only lack their pictures. */
-  const cards = () => (download ??= fetch(file).then((response) => response.json()).catch(() => {
-    download = undefined;
-    return [];
-  }));
+/** @type {Promise<Card[]> | undefined} */
+let download;
+/** @returns {Promise<Card[]>} None if the download fails. The app's own cards then only lack their pictures. */
+const cards = () => (download ??= fetch('./cards.json').then((response) => response.json()).catch(() => {
+  download = undefined;
+  return [];
+}));
 
-  customElements.define('lab-thumbnail', class extends HTMLElement {
-    // Unlike an image, this has the page's fonts and theme. Closing it keeps the labels out of the page's text.
-    #content = this.attachShadow({ mode: 'closed' });
+customElements.define('lab-thumbnail', class extends HTMLElement {
+  // Unlike an image, this has the page's fonts and theme. Closing it keeps the labels out of the page's text.
+  #content = this.attachShadow({ mode: 'closed' });
 
-    async connectedCallback() {
-      const pictures = (await cards()).find(({ lab }) => lab === this.getAttribute('lab'))?.pictures ?? [];
-      const picture = pictures.filter(({ width }) => width * SCALE_MIN <= this.clientWidth).at(-1) ?? pictures[0];
-      this.#content.innerHTML = picture?.svg ?? '';
-      this.toggleAttribute('drawn', Boolean(picture));
-    }
-  });
+  async connectedCallback() {
+    const pictures = (await cards()).find(({ lab }) => lab === this.getAttribute('lab'))?.pictures ?? [];
+    const picture = pictures.filter(({ width }) => width * SCALE_MIN <= this.clientWidth).at(-1) ?? pictures[0];
+    this.#content.innerHTML = picture?.svg ?? '';
+    this.toggleAttribute('drawn', Boolean(picture));
+  }
+});
 
-  const list = document.querySelector('#loading:not(.linked) .labs');
-  if (list) void cards().then((all) => list.append(...all.map(renderCard)));
-}
+const list = document.querySelector('#loading:not(.linked) .labs');
+if (list) void cards().then((all) => list.append(...all.map(renderCard)));

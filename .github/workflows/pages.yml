@@ -31,8 +31,7 @@ jobs:
           path: |
             ~/.cargo/registry
             ~/.cache/lightcone
-            target
-          key: pages-${{ hashFiles('Cargo.lock', 'xtask/src/*.rs') }}
+          key: pages-${{ hashFiles('Cargo.*', 'core/python/**', 'web/python/**', 'xtask/**') }}
           restore-keys: pages-
       - run: cargo xtask dist
       - uses: actions/upload-pages-artifact@v5

@@ -23,4 +23,11 @@ jobs:
         with:
           node-version: 20
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
-      - run: cargo xtask test
+      - uses: actions/cache@v5
+        with:
+          path: ${{ runner.temp }}/lightcone
+          key: test-${{ runner.os }}-${{ hashFiles('Cargo.*', 'core/python/**', 'web/python/**', 'xtask/**') }}
+          restore-keys: test-${{ runner.os }}-
+      - run: bash .ci/run
+        env:
+          LIGHTCONE_TOOLS: ${{ runner.temp }}/lightcone

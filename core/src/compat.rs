@@ -66,15 +66,19 @@ pub mod coherence {
     pub use lightcone_coherence::*;
     #[doc(hidden)]
     pub use lightcone_coherence::{
-        AccessDetails as Step, AccessFilter as Wanted, AccessKind as Sort, AccessList as Accesses,
-        AccessOutcome as Course, AccessRow as Row, BusOutcome as Outcome, CacheAction as Does, CacheConfig as Shape,
+        AccessList as Accesses, AccessRow as Row, BusOutcome as Outcome, CacheAction as Does, CacheConfig as Shape,
         CacheEvent as Event, CacheGeometry as Geometry, CacheSlot as Way, CachedLine as Held, CoherenceConfig as Rules,
         CoherenceProtocol as Family, DataSource as Fetched, DineroEscape as Escape, LineState as State,
-        LineStats as LineTally, MissCause as Cause, SharingPattern as Pattern, SnoopingBus as System,
-        TraceAnalysis as Study, TraceGenerator as Mix, TraceLineError as BadLine, Transition as Cell,
-        WRITE_POLICIES as WRITES, WordAccessCounts as WordUse, access_table as sheet, config_from_names as rules_of,
-        describe_eviction as gone, lookup_transition as table, parse_hex_address as read_address,
-        supplies_line as supplies,
+        SnoopingBus as System, Transition as Cell, WRITE_POLICIES as WRITES, access_table as sheet,
+        config_from_names as rules_of, describe_eviction as gone, lookup_transition as table,
+        parse_hex_address as read_address, supplies_line as supplies,
+    };
+    pub use lightcone_memory_trace::*;
+    #[doc(hidden)]
+    pub use lightcone_memory_trace::{
+        AccessDetails as Step, AccessFilter as Wanted, AccessKind as Sort, AccessOutcome as Course,
+        LineStats as LineTally, MissCause as Cause, SharingPattern as Pattern, TraceAnalysis as Study,
+        TraceGenerator as Mix, TraceLineError as BadLine, WordAccessCounts as WordUse,
     };
 }
 

@@ -3,7 +3,7 @@
 //!
 //! It uses no threads, clocks, web types or outside randomness, and floats only for drawing.
 //!
-//! Each module is a crate that depends only on those before it:
+//! Each module depends only on those before it:
 //! [`base`] → [`coherence`], [`consistency`], [`log_import`] → [`spec`] → [`trace`] → [`protocol`] → [`scenario`] →
 //! [`labs`], [`engine`] → [`script`], [`diagram`] → [`export`] → [`exercises`], [`grading`]. Read [`protocol`] first.
 //! [`file_kind`] tells the inputs of all of them apart.
@@ -140,6 +140,7 @@
 
 mod compat;
 pub mod file_kind;
+pub mod script;
 
 #[doc(inline)]
 pub use compat::{base, coherence, engine, labs, protocol, scenario, trace};
@@ -149,5 +150,5 @@ pub use compat::{histories, imports, tables, views};
 pub use {
     lightcone_consistency as consistency, lightcone_diagram as diagram, lightcone_exercises as exercises,
     lightcone_export as export, lightcone_grading as grading, lightcone_log_import as log_import,
-    lightcone_script as script, lightcone_spec as spec,
+    lightcone_spec as spec,
 };

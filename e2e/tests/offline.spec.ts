@@ -15,7 +15,7 @@ async function kept(page: Page): Promise<void> {
   });
 }
 
-test('the page works offline after one visit, which does not download the licences', async ({ page, context }) => {
+test('the page works offline after one visit, which does not download the licences', { tag: '@site' }, async ({ page, context }) => {
   await atEnd(page);
   const before = await hash(page);
   await kept(page);
@@ -31,7 +31,7 @@ test('the page works offline after one visit, which does not download the licenc
   await expect(page.locator('section.guide')).toContainText('No leader yet');
 });
 
-test('a host that redirects index.html can be visited again', { tag: '@full' }, async ({ browser }) => {
+test('a host that redirects index.html can be visited again', { tag: ['@full', '@site'] }, async ({ browser }) => {
   const site = await serve(SITE_FOLDER, { redirectsIndex: true });
   const page = await browser.newPage({ serviceWorkers: 'allow' });
   await page.goto(site.url);
@@ -44,7 +44,7 @@ test('a host that redirects index.html can be visited again', { tag: '@full' }, 
   await site.close();
 });
 
-test('a newer version is offered, and other tabs keep their files until they load it', { tag: '@full' }, async ({ browser }, info) => {
+test('a newer version is offered, and other tabs keep their files until they load it', { tag: ['@full', '@site'] }, async ({ browser }, info) => {
   const folder = info.outputPath('site');
   cpSync(SITE_FOLDER, folder, { recursive: true });
   const site = await serve(folder, { cacheControl: 'max-age=86400' });

@@ -20,7 +20,7 @@ async function hold(page: Page, files: RegExp): Promise<() => void> {
   return release;
 }
 
-test('a card opens its lab without the other parts, and a failed download can be tried again', async ({ page }) => {
+test('a card opens its lab without the other parts, and a failed download can be tried again', { tag: '@site' }, async ({ page }) => {
   const sendShell = await hold(page, /_bg\.wasm$/);
   await page.route(/\/parts\/(?!raft-lock)/, (route) => route.abort());
   await page.goto('./', { waitUntil: 'commit' });
@@ -41,7 +41,7 @@ test('a card opens its lab without the other parts, and a failed download can be
   expect(JSON.stringify(await page.evaluate(() => window.lightcone.scenario()))).toContain('"crash"');
 });
 
-test('a gallery algorithm plays before the interpreter, which then continues the same run', async ({ page }) => {
+test('a gallery algorithm plays before the interpreter, which then continues the same run', { tag: '@site' }, async ({ page }) => {
   const crashAndFinish = async () => {
     await ready(page);
     await page.evaluate(() => {

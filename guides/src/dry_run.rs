@@ -10,7 +10,7 @@ use crate::{GuideError, RECORDS_MAX, error_at, fail_at};
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::frame::Panel;
 use std::cell::Cell;
@@ -21,20 +21,20 @@ const RECORDS_PROCESSED_MAX: u32 = 25 * RECORDS_MAX;
 const VIEWS_MAX: usize = 2;
 
 /// Runs all steps and returns the answer to each step's question, or else the first error of each step.
-pub fn dry_run(guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
-    let answers = play_steps(guide)?;
-    let errors: Vec<GuideError> = guide.tasks().filter_map(|task| test_programs(task).err()).collect();
+pub fn dry_run(labs: Labs, guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
+    let answers = play_steps(labs, guide)?;
+    let errors: Vec<GuideError> = guide.tasks().filter_map(|task| test_programs(labs, task).err()).collect();
     if errors.is_empty() { Ok(answers) } else { Err(errors) }
 }
 
 /// Checks that the starter code of a programming task fails a test, and that its solution passes them all.
-fn test_programs(GuideTask { step, check, .. }: GuideTask<'_>) -> Result<(), GuideError> {
+fn test_programs(labs: Labs, GuideTask { step, check, .. }: GuideTask<'_>) -> Result<(), GuideError> {
     let Some(task) = step.programming_task() else { return Ok(()) };
     if task.run_tests(task.starter).is_ok() {
         return fail_at(check.line, "the starter code already passes all tests");
     }
     if let Some(LocatedCommand { line, command: StepCommand::Load(json) }) = check.solution_commands.first()
-        && let Some(solution) = load_scenario(json).map_err(error_at(*line))?.lab.spec().program
+        && let Some(solution) = load_scenario(labs, json).map_err(error_at(*line))?.lab.spec().program
         && let Err(failures) = task.run_tests(solution.source)
     {
         return fail_at(*line, format!("the solution does not solve the task: {failures}"));
@@ -43,7 +43,7 @@ fn test_programs(GuideTask { step, check, .. }: GuideTask<'_>) -> Result<(), Gui
 }
 
 /// A dry run without the tests of programming tasks.
-pub(crate) fn play_steps(guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
+pub(crate) fn play_steps(labs: Labs, guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
     let (mut answers, mut errors, records_processed) = (Vec::new(), Vec::new(), Cell::new(0));
     if guide.is_assignment && guide.tasks().next().is_none() {
         errors.push(error_at(1)("an assignment needs at least one check block".into()));
@@ -51,7 +51,7 @@ pub(crate) fn play_steps(guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<Guide
     let mut page = None;
     for (i, step) in guide.steps.iter().enumerate().take_while(|_| records_processed.get() <= RECORDS_PROCESSED_MAX) {
         if let Some(start) = &step.start {
-            page = Some(SimulatedPage::new(start.clone(), &records_processed));
+            page = Some(SimulatedPage::new(labs, start.clone(), &records_processed));
         } else if let Some(reason) = why_needs_scenario(guide, i) {
             errors.push(error_at(step.line)(format!("{reason} must open a scenario, with load or a scenario block")));
             page = None;
@@ -76,6 +76,7 @@ fn why_needs_scenario(guide: &Guide, i: usize) -> Option<&'static str> {
 
 /// The simulated state of the page.
 struct SimulatedPage<'a> {
+    labs: Labs,
     run: Run,
     /// The same run, simulated to its end.
     complete_run: Run,
@@ -86,9 +87,10 @@ struct SimulatedPage<'a> {
 }
 
 impl<'a> SimulatedPage<'a> {
-    fn new(scenario: Scenario, records_processed: &'a Cell<u32>) -> SimulatedPage<'a> {
+    fn new(labs: Labs, scenario: Scenario, records_processed: &'a Cell<u32>) -> SimulatedPage<'a> {
         let run = Run::new(scenario);
         SimulatedPage {
+            labs,
             complete_run: run.fork(),
             run,
             at_us: 0,
@@ -153,7 +155,7 @@ impl<'a> SimulatedPage<'a> {
         command.events().into_iter().try_for_each(|event| self.check_event_exists(event))?;
         match command {
             StepCommand::Load(source) => {
-                *self = SimulatedPage::new(load_scenario(source)?, self.records_processed);
+                *self = SimulatedPage::new(self.labs, load_scenario(self.labs, source)?, self.records_processed);
                 self.simulate_to_end()?;
                 seek_within_limit(&mut self.run, 0)?;
             }

@@ -3,8 +3,8 @@
 use crate::dry_run::play_steps;
 use crate::language::StepCommand;
 use crate::{Guide, GuideError, GuideStep, load_scenario};
-use lightcone_labs::program::Edition;
-use lightcone_scenario::Scenario;
+use lightcone_program::Edition;
+use lightcone_scenario::{Labs, Scenario};
 use std::borrow::Cow;
 
 /// A task's `start` for a student who had the program `source`, if that is another edition of the task's program.
@@ -19,7 +19,7 @@ pub(crate) fn start_for<'a>(start: &'a Scenario, scenario: &Scenario) -> Cow<'a,
 }
 
 /// The guide with the latest editions in which it has no errors.
-pub(crate) fn with_earlier_editions(written: &Guide, mut errors: Vec<GuideError>) -> Option<Guide> {
+pub(crate) fn with_earlier_editions(labs: Labs, written: &Guide, mut errors: Vec<GuideError>) -> Option<Guide> {
     let mut guide = written.clone();
     loop {
         let line = errors.first()?.line;
@@ -30,10 +30,10 @@ pub(crate) fn with_earlier_editions(written: &Guide, mut errors: Vec<GuideError>
         let failing = edition_of(&guide.steps[index])?;
         for (step, as_written) in guide.steps.iter_mut().zip(&written.steps) {
             if leaves_edition_open(as_written) && edition_of(step) == Some(failing) {
-                go_back_one_edition(step, failing)?;
+                go_back_one_edition(labs, step, failing)?;
             }
         }
-        match play_steps(&guide) {
+        match play_steps(labs, &guide) {
             Ok(_) => return Some(guide),
             Err(remaining) => errors = remaining,
         }
@@ -50,17 +50,17 @@ fn leaves_edition_open(step: &GuideStep) -> bool {
     matches!(first, Some(StepCommand::Load(name)) if !name.contains(['{', '@']))
 }
 
-fn go_back_one_edition(step: &mut GuideStep, edition: Edition) -> Option<()> {
+fn go_back_one_edition(labs: Labs, step: &mut GuideStep, edition: Edition) -> Option<()> {
     // An edition is recognised by its text, so going back to an identical one would never end.
     let previous = edition.previous().filter(|previous| previous.lab() != edition.lab())?;
     let solution = step.check.iter_mut().flat_map(|check| &mut check.solution_commands);
     for (index, located) in step.commands.iter_mut().chain(solution).enumerate() {
         let StepCommand::Load(name) = &mut located.command else { continue };
-        if !name.contains('{') && Edition::of(&load_scenario(name).ok()?) == Some(edition) {
+        if !name.contains('{') && Edition::of(&load_scenario(labs, name).ok()?) == Some(edition) {
             *name = format!("{previous}/{}", name.rsplit('/').next()?);
         }
         if index == 0 {
-            step.start = Some(load_scenario(name).ok()?);
+            step.start = Some(load_scenario(labs, name).ok()?);
         }
     }
     Some(())

@@ -3,7 +3,7 @@
 use crate::language::{EventRef, Query, StepCommand};
 use crate::programming::ProgrammingTask;
 use crate::task::{TaskCheck, TaskCondition};
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 
 /// A lesson or an assignment.
 #[derive(Clone, Debug, Default)]
@@ -142,18 +142,17 @@ impl GuideQuestion {
 }
 
 /// The scenario of a parsed `load` command: `LAB/ID` or JSON.
-pub fn load_scenario(source: &str) -> Result<Scenario, String> {
+pub fn load_scenario(labs: Labs, source: &str) -> Result<Scenario, String> {
     let json = match source.rsplit_once('/').filter(|_| !source.starts_with('{')) {
         Some((lab, id)) => {
-            let unknown =
-                || format!("there is no lab {lab} (available: {})", lightcone_labs::native_lab_ids().join(", "));
-            let spec = lightcone_labs::find(lab).ok_or_else(unknown)?.spec();
+            let unknown = || format!("there is no lab {lab} (available: {})", labs.native_ids().join(", "));
+            let spec = labs.find(lab).ok_or_else(unknown)?.spec();
             check_known_name("scenario", id, spec.scenarios.iter().map(|builtin| builtin.id))?;
             spec.scenario(id).expect("the id was found among the lab's scenarios").json()
         }
         None => source.into(),
     };
-    lightcone_labs::parse(&json).map_err(|e| e.to_string())
+    labs.parse(&json).map_err(|e| e.to_string())
 }
 
 /// Fails with the list of `known` names unless `name` is among them.

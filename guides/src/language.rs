@@ -4,8 +4,6 @@
 
 mod commands;
 mod query;
-#[cfg(test)]
-mod tests;
 
 pub use commands::{CLUSTER_VIEW, PANELS, SeekTarget, StepCommand};
 pub use lightcone_engine::event_ref::EventRef;

@@ -1,4 +1,4 @@
-//! Reads, checks and grades guides and assignments, for the page, the command line and the site's build alike.
+//! Reads, checks and grades guides and assignments, for the page and the command line alike.
 //! `docs/guides.md` and `docs/assignments.md` describe the format. All input is untrusted.
 
 mod compat;
@@ -23,6 +23,7 @@ pub use guide::{CommonMistake, Guide, GuideQuestion, GuideStep, GuideTask, Locat
 pub use parse::looks_like_guide;
 pub use programming::ProgrammingTask;
 
+use lightcone_scenario::Labs;
 use std::path::{Path, PathBuf};
 
 /// The longest run that a guide or a solution may have.
@@ -52,20 +53,20 @@ pub fn guide_files() -> Result<Vec<(String, PathBuf)>, String> {
 ///
 /// Unlike [`dry_run()`], it does not run the tests of programming tasks, which would freeze the page. If the
 /// guide only works with an earlier edition of a gallery program, the result loads that edition.
-pub fn check_guide(source: &str) -> Result<Guide, Vec<GuideError>> {
-    let guide = Guide::parse(source)?;
-    match dry_run::play_steps(&guide) {
+pub fn check_guide(labs: Labs, source: &str) -> Result<Guide, Vec<GuideError>> {
+    let guide = Guide::parse(labs, source)?;
+    match dry_run::play_steps(labs, &guide) {
         Ok(_) => Ok(guide),
-        Err(errors) => editions::with_earlier_editions(&guide, errors.clone()).ok_or(errors),
+        Err(errors) => editions::with_earlier_editions(labs, &guide, errors.clone()).ok_or(errors),
     }
 }
 
 /// Reads and checks a built-in guide. Errors name the file and line.
-pub fn build_guide(path: &Path) -> Result<Guide, String> {
+pub fn build_guide(labs: Labs, path: &Path) -> Result<Guide, String> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let source = std::fs::read_to_string(path).map_err(|e| format!("guides/{name}: {e}"))?;
     let format_error = |e: &GuideError| format!("guides/{name}:{}: {}", e.line, e.message);
-    check_guide(&source).map_err(|errors| errors.iter().map(format_error).collect::<Vec<_>>().join("\n"))
+    check_guide(labs, &source).map_err(|errors| errors.iter().map(format_error).collect::<Vec<_>>().join("\n"))
 }
 
 /// An error in a Markdown file.

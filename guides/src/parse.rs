@@ -11,6 +11,7 @@ use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
 use crate::{GuideError, error_at, fail_at};
 use front_matter::{FrontMatter, Introduction};
 use lightcone_base::json::repair;
+use lightcone_scenario::Labs;
 use program_blocks::ProgramBlocks;
 use std::collections::BTreeSet;
 
@@ -39,18 +40,18 @@ pub fn looks_like_guide(text: &str) -> bool {
 
 impl Guide {
     /// Parses a guide without running it. Reports the first error of each step.
-    pub fn parse(source: &str) -> Result<Guide, Vec<GuideError>> {
+    pub fn parse(labs: Labs, source: &str) -> Result<Guide, Vec<GuideError>> {
         if source.len() > BYTES_MAX {
             return Err(vec![error_at(1)(format!("a guide may have at most {} kB", BYTES_MAX / 1_000))]);
         }
         let numbered = (1..).zip(source.trim_start_matches('\u{feff}').lines());
         let lines: Vec<SourceLine<'_>> = numbered.map(|(line, text)| SourceLine { line, text }).collect();
-        let (front_matter, body) = FrontMatter::read(&lines).map_err(|e| vec![e])?;
+        let (front_matter, body) = FrontMatter::read(labs, &lines).map_err(|e| vec![e])?;
         let (introduction, body) = Introduction::read(body);
-        let mut parser = GuideParser::new(front_matter, introduction.heading).map_err(|e| vec![e])?;
+        let mut parser = GuideParser::new(labs, front_matter, introduction.heading).map_err(|e| vec![e])?;
         let mut errors = Vec::new();
         let sections = split_sections(body, lines.len()).map_err(|e| vec![e])?;
-        parser.lab = parser.lab.or_else(|| implied_lab(&sections));
+        parser.lab = parser.lab.or_else(|| implied_lab(labs, &sections));
         for section in sections {
             match parser.parse_step(section) {
                 Ok(step) => parser.guide.steps.push(step),
@@ -76,7 +77,7 @@ impl Guide {
 }
 
 /// The only lab that has all the scenarios named by `load ID`, for a guide whose front matter names none.
-fn implied_lab(sections: &[StepSection<'_>]) -> Option<String> {
+fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
     let blocks = sections.iter().flat_map(|section| &section.blocks);
     let commands = blocks.flat_map(|Block { tag, lines, .. }| {
         lines.iter().filter_map(|l| if *tag == "do" { Some(l.text) } else { l.text.strip_prefix("show:") })
@@ -86,7 +87,7 @@ fn implied_lab(sections: &[StepSection<'_>]) -> Option<String> {
         _ => None,
     };
     let ids: Vec<String> = commands.filter_map(id).collect();
-    let mut fitting = lightcone_labs::LABS.iter().filter(|lab| ids.iter().all(|id| lab.spec().scenario(id).is_some()));
+    let mut fitting = labs.native.iter().filter(|lab| ids.iter().all(|id| lab.spec().scenario(id).is_some()));
     fitting.next().filter(|_| fitting.next().is_none()).map(|lab| lab.spec().id.into())
 }
 
@@ -195,6 +196,7 @@ fn take_required<'a>(fields: &mut Vec<Field<'a>>, key: &str) -> Field<'a> {
 }
 
 struct GuideParser {
+    labs: Labs,
     guide: Guide,
     /// The lab of `load` commands that name none.
     lab: Option<String>,
@@ -203,14 +205,14 @@ struct GuideParser {
 }
 
 impl GuideParser {
-    fn new(front_matter: FrontMatter, heading: Option<&str>) -> Result<GuideParser, GuideError> {
+    fn new(labs: Labs, front_matter: FrontMatter, heading: Option<&str>) -> Result<GuideParser, GuideError> {
         let FrontMatter { title, description, lab, is_assignment } = front_matter;
         let Some(id) = title.or(heading.map(String::from)) else {
             return fail_at(1, "a guide must begin with title: … between two lines of ---, or with a # heading");
         };
         let title = front_matter::unquoted(&id);
         let guide = Guide { id, title, description, is_assignment, ..Guide::default() };
-        Ok(GuideParser { guide, lab, private_lines: BTreeSet::new() })
+        Ok(GuideParser { labs, guide, lab, private_lines: BTreeSet::new() })
     }
 
     fn parse_step(&mut self, section: StepSection<'_>) -> Result<GuideStep, GuideError> {
@@ -253,7 +255,7 @@ impl GuideParser {
         for (i, LocatedCommand { line, command }) in step.commands.iter().enumerate() {
             match command {
                 StepCommand::Load(source) if i == 0 => {
-                    step.start = Some(load_scenario(source).map_err(error_at(*line))?)
+                    step.start = Some(load_scenario(self.labs, source).map_err(error_at(*line))?)
                 }
                 StepCommand::Load(_) => {
                     return fail_at(*line, "a step may open only one scenario, and must do so first");

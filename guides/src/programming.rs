@@ -2,7 +2,7 @@
 
 use lightcone_base::format::pluralize;
 use lightcone_grading::{InputError, TestReport, TestRunner, TestStatus};
-use lightcone_labs::program::PYTHON;
+use lightcone_program::PYTHON;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Program, ProgramError};
 

@@ -3,11 +3,11 @@
 use crate::editions::{start_for, start_with_source};
 use crate::programming::first_scenario_json;
 use crate::task::{DiagramSelection, TaskCheck, TaskVerdict};
-use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, load_scenario, mail};
+use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, mail};
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::json::{InputError, JsonObject, JsonValue};
 use lightcone_engine::Run;
-use lightcone_labs::program::Edition;
+use lightcone_program::Edition;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{PROGRAM_KEY, Scenario, TESTS_KEY, UNTIL_US_DEFAULT};
 use std::collections::BTreeSet;
@@ -60,7 +60,7 @@ pub struct SavedRun {
 impl SavedRun {
     /// The answer to a programming task: a scenario with nothing but the program, which need not load.
     fn from_program(source: &str) -> SavedRun {
-        let lab_id = lightcone_labs::program::LAB.spec().id;
+        let lab_id = lightcone_program::LAB.spec().id;
         let (mut setup, mut scenario) = (JsonObject::new(), JsonObject::new());
         setup.text(PROGRAM_KEY, source);
         scenario.text("format", lightcone_scenario::FORMAT).text("lab", lab_id);
@@ -108,7 +108,7 @@ impl SavedRun {
         if !self.has_same_lab_and_program(start).map_err(damaged_message)? {
             return Err("The lab or program was changed.".into());
         }
-        let scenario = lightcone_labs::parse(&self.scenario).map_err(damaged_message)?;
+        let scenario = Scenario::parse(&self.scenario, &[start.lab]).map_err(damaged_message)?;
         Ok(Solution { scenario, events: self.events, selection: self.selection.clone() })
     }
 
@@ -153,7 +153,8 @@ impl SavedRun {
     fn verify_program(&self, task: ProgrammingTask) -> Result<Solution, String> {
         let source = self.program_source()?;
         task.run_tests(&source)?;
-        let scenario = load_scenario(&first_scenario_json(&source, task.tests).map_err(|e| e.to_string())?)?;
+        let json = first_scenario_json(&source, task.tests).map_err(|e| e.to_string())?;
+        let scenario = Scenario::parse(&json, &[&lightcone_program::LAB]).map_err(|e| e.to_string())?;
         Ok(Solution { scenario, events: 0, selection: DiagramSelection::default() })
     }
 }

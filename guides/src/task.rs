@@ -1,10 +1,9 @@
 //! Tasks, and whether a run solves them. The page, the dry run and the grader all use [`TaskCheck::evaluate`].
 
-use crate::LocatedCommand;
-use crate::RECORDS_MAX;
 use crate::editions::start_for;
 use crate::guide::check_known_name;
 use crate::language::EventRef;
+use crate::{LocatedCommand, RECORDS_MAX};
 use lightcone_base::clock::Relation;
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_diagram::tooltips::explain_comparison;

@@ -1,14 +1,12 @@
 //! `cargo xtask bench`: runs the benchmarks for Python programs, the page, the simulator and grading.
 
-use crate::bundle::BuildKind;
-use crate::dist;
+use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, cargo, command, on_path, output, run as run_command};
-use crate::tools::{browser, node};
+use crate::tools::node;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
 const PARTS: [&str; 4] = ["programs", "page", "simulator", "grading"];
-const ANYSYSTEM_TARGET_FOLDER: &str = "target/anysystem";
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.iter().find(|arg| !PARTS.contains(&arg.as_str())) {
@@ -29,14 +27,14 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 pub(crate) fn anysystem_cargo(root: &Path, subcommand: &str) -> Option<Command> {
     on_path("python3")?;
     let manifest = "cli/benches/anysystem-ring/Cargo.toml";
-    Some(cargo(root, &[subcommand, "--locked", "--manifest-path", manifest, "--target-dir", ANYSYSTEM_TARGET_FOLDER]))
+    Some(cargo(root, &[subcommand, "--locked", "--manifest-path", manifest, "--target-dir", "target"]))
 }
 
 fn programs(root: &Path) -> Result<(), String> {
     let mut bench = cargo(root, &["bench", "-p", "lightcone", "--bench", "programs"]);
     // The build fails if CPython has no library to link.
     if anysystem_cargo(root, "build").is_some_and(|mut build| run_command(build.arg("--release")).is_ok()) {
-        bench.env("LIGHTCONE_ANYSYSTEM", root.join(ANYSYSTEM_TARGET_FOLDER).join("release/anysystem-ring"));
+        bench.env("LIGHTCONE_ANYSYSTEM", root.join("target/release/anysystem-ring"));
         let script = "import sysconfig; print(sysconfig.get_config_var('LIBDIR'))";
         bench.envs(
             output(&mut command(root, "python3", &["-c", script]))
@@ -47,12 +45,9 @@ fn programs(root: &Path) -> Result<(), String> {
 }
 
 fn page(root: &Path) -> Result<(), String> {
-    let folder = node::packages(root)?;
-    let browser = browser::find(root)?;
-    let site = dist::site_for_tests(root);
-    dist::build(root, BuildKind::Release, &site)?;
+    let mut bench = node::playwright(root, &["test", "--config", "playwright.bench.config.ts"])?;
+    let site = bundle::build_for_tests(root, BuildKind::Release)?;
     // One benchmark compares the page with it, and would run out of time if it had to build it.
     run_command(&mut cargo(root, &["build", "--release", "-p", "lightcone"]))?;
-    let mut bench = node::playwright(&folder, &["test", "--config", "playwright.bench.config.ts"]);
-    run_command(bench.env("LIGHTCONE_SITE", site).env("LIGHTCONE_CHROMIUM_PATH", browser))
+    run_command(bench.env("LIGHTCONE_SITE", site))
 }

@@ -1,118 +1,136 @@
 //! Assembles the site from the `data-trunk` links in `index.html`, as trunk would. This avoids building trunk, which
 //! takes longer than building the page.
 
-pub(crate) mod generated;
 mod wasm;
 
-use crate::finalize_site::fingerprint;
+pub(crate) use wasm::release_flags;
+
+use crate::files::{self, fingerprint};
+use crate::{finalize_site, manual, python, tools};
+use flate2::read::GzDecoder;
 use std::collections::BTreeMap;
+use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::thread::ScopedJoinHandle;
 
 const TRUNK_LINK: &str = "<link data-trunk ";
+/// The folder of recordings, in the site and in `static/generated`.
+pub(crate) const RECORDINGS_FOLDER: &str = "recordings";
 
 /// How the page is built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BuildKind {
-    /// One wasm file, fast to rebuild.
+    /// One wasm file, without the interpreter and the manual.
     Dev,
-    /// The complete site, but without link-time optimisation and wasm-opt, which take minutes.
+    /// The complete site, but as little optimised as `Dev`, whose crates it mostly shares.
     Test,
     /// Optimised for users.
     Release,
 }
 
-/// The settings for building the site.
-pub(crate) struct Bundler<'a> {
-    pub(crate) root: &'a Path,
-    /// Finds the program wasm-bindgen, or builds it.
-    pub(crate) bindgen: &'a (dyn Fn() -> Result<PathBuf, String> + Sync),
-    pub(crate) kind: BuildKind,
-    pub(crate) has_guides: bool,
-    /// The value for `CARGO_ENCODED_RUSTFLAGS`.
-    pub(crate) flags: Option<std::ffi::OsString>,
-    /// Shrinks a wasm file in place, before it is hashed.
-    pub(crate) shrink: &'a dyn Fn(&Path) -> Result<(), String>,
+/// Builds into a folder of its own, which leaves `dist` and the served site alone.
+pub(crate) fn build_for_tests(root: &Path, kind: BuildKind) -> Result<PathBuf, String> {
+    let site = root.join(if kind == BuildKind::Dev { "target/page" } else { "target/site" });
+    build(root, kind, &site).map(|()| site)
+}
+
+/// Builds into a temporary folder, then replaces `site` with it.
+pub(crate) fn build(root: &Path, kind: BuildKind, site: &Path) -> Result<(), String> {
+    tools::wasm_target(root)?;
+    let fresh = site.with_extension("new");
+    files::remove_folder(&fresh)?;
+    copy_guides(root, &fresh)?;
+    let bundler = Bundler { root, kind, site: &fresh };
+    if kind == BuildKind::Dev {
+        files::write(&fresh.join("index.html"), bundler.build_assets()?)?;
+    } else {
+        // Each of these builds ends with a crate that keeps only one core busy.
+        let build_manual = || manual::build(root, &fresh);
+        let build_page = || in_parallel(|| bundler.build_assets(), build_manual);
+        let ((page, ()), interpreter) = in_parallel(build_page, || python::build(root))?;
+        interpreter.copy_to(&fresh)?;
+        copy_recordings(root, &fresh)?;
+        files::write(&fresh.join("index.html"), interpreter.announce(&page)?)?;
+        finalize_site::finalize(&fresh)?;
+    }
+    files::replace_folder(site, &fresh)
+}
+
+fn in_parallel<A, B: Send>(
+    first: impl FnOnce() -> Result<A, String>,
+    second: impl FnOnce() -> Result<B, String> + Send,
+) -> Result<(A, B), String> {
+    std::thread::scope(|scope| {
+        let second = scope.spawn(second);
+        Ok((first()?, second.join().map_err(|_| "a step of the build panicked")??))
+    })
+}
+
+/// Some hosts convert .md files to HTML or refuse to serve them, so the guides become .txt files.
+pub(crate) fn copy_guides(root: &Path, site: &Path) -> Result<(), String> {
+    let names = files::names(&root.join("guides"))?;
+    let ids = names.iter().filter_map(|name| name.strip_suffix(".md"));
+    for id in ids.filter(|id| !id.contains('/') && *id != "glossary") {
+        files::copy(&root.join(format!("guides/{id}.md")), &site.join(format!("guides/{id}.txt")))?;
+    }
+    Ok(())
+}
+
+/// The page looks for them under the interpreter's name, and leaves compression to the host.
+fn copy_recordings(root: &Path, site: &Path) -> Result<(), String> {
+    let folder = site.join(RECORDINGS_FOLDER).join(python::file_name(root)?).with_extension("");
+    for file in files::below(&root.join("static/generated").join(RECORDINGS_FOLDER))? {
+        let mut contents = Vec::new();
+        GzDecoder::new(&*files::read(&file)?)
+            .read_to_end(&mut contents)
+            .map_err(|e| files::error("read", &file, &e))?;
+        files::write(&folder.join(file.file_stem().unwrap_or_default()), contents)?;
+    }
+    Ok(())
+}
+
+#[derive(Clone, Copy)]
+struct Bundler<'a> {
+    root: &'a Path,
+    kind: BuildKind,
+    site: &'a Path,
 }
 
 impl Bundler<'_> {
-    /// Builds into a temporary folder, then replaces `site` with it.
-    pub(crate) fn build(&self, site: &Path) -> Result<(), String> {
-        let fresh = site.with_extension("new");
-        remove(&fresh)?;
-        std::fs::create_dir_all(&fresh).map_err(|e| io_error("make", &fresh, &e))?;
-        let text = read_text(&self.root.join("index.html"))?;
-        let Bundler { root, kind, has_guides, .. } = *self;
-        let page = std::thread::scope(|scope| {
-            // The last crates of the page keep only one core busy.
-            let generated = has_guides.then(|| scope.spawn(|| generated::write(root, kind, &fresh)));
-            // `serve` builds these two once the page is up.
-            let python = (kind != BuildKind::Dev).then(|| scope.spawn(|| crate::python::build(root)));
-            let manual = (kind != BuildKind::Dev).then(|| scope.spawn(|| crate::manual::build(root, &fresh)));
-            let mut page = self.build_assets(&text, &fresh)?;
-            join(manual)?;
-            match join(generated)? {
-                Some(html) => page = page.replacen("</body>", &format!("{html}</body>"), 1),
-                None => generated::copy_unchecked_guides(root, &fresh)?,
-            }
-            match join(python)? {
-                Some(interpreter) => interpreter.copy_to(&fresh).and_then(|()| interpreter.announce(&page)),
-                None => Ok(page),
-            }
-        })?;
-        let file = fresh.join("index.html");
-        std::fs::write(&file, page).map_err(|e| io_error("write", &file, &e))?;
-        if self.kind != BuildKind::Dev {
-            crate::finalize_site::finalize(&fresh)?;
-        }
-        remove(site)?;
-        std::fs::rename(&fresh, site).map_err(|e| io_error("make", site, &e))
-    }
-
     /// Returns the page without its `data-trunk` links. The style sheets become one, since a browser may fetch only six
     /// files at a time.
-    fn build_assets(&self, page: &str, site: &Path) -> Result<String, String> {
+    fn build_assets(self) -> Result<String, String> {
         const STYLES_MARK: &str = "<!--styles-->";
         let mut styles = Vec::new();
-        let page = replace_links(page, |link| {
+        let page = replace_links(&files::read_text(&self.root.join("index.html"))?, |link| {
             if link.get("rel")? != "css" {
-                return self.build_asset(link, site);
+                return self.build_asset(link);
             }
-            styles.push(read_text(&self.root.join(link.get("href")?))?);
+            styles.push(files::read_text(&self.root.join(link.get("href")?))?);
             Ok(if styles.len() == 1 { STYLES_MARK.into() } else { String::new() })
         })?;
-        let file = write_with_hash(site, "style.css".as_ref(), styles.join("\n").as_bytes())?;
+        let file = write_with_hash(self.site, "style.css".as_ref(), styles.join("\n").as_bytes())?;
         Ok(page.replacen(STYLES_MARK, &format!("<link rel=\"stylesheet\" href=\"./{file}\">"), 1))
     }
 
     /// Builds one asset and returns the HTML that replaces its link.
-    fn build_asset(&self, link: &Link<'_>, site: &Path) -> Result<String, String> {
-        let href = link.get("href")?;
-        let source = self.root.join(href);
-        let bytes = || read(&source);
+    fn build_asset(self, link: &Link<'_>) -> Result<String, String> {
+        let source = self.root.join(link.get("href")?);
         match link.get("rel")? {
             "copy-file" => {
-                let folder = link.0.get("data-target-path").map_or(site.to_path_buf(), |path| site.join(path));
-                let name = source.file_name().unwrap_or(source.as_os_str());
-                write_file(&folder.join(name), &bytes()?)?;
+                let folder = self.site.join(link.get("data-target-path").unwrap_or_default());
+                files::copy(&source, &folder.join(source.file_name().unwrap_or_default()))?;
                 Ok(String::new())
             }
             "icon" => {
-                let kind = link.get("type")?;
-                Ok(format!(
-                    "<link rel=\"icon\" href=\"./{}\" type=\"{kind}\">",
-                    write_with_hash(site, &source, &bytes()?)?
-                ))
+                let file = write_with_hash(self.site, &source, &files::read(&source)?)?;
+                Ok(format!("<link rel=\"icon\" href=\"./{file}\" type=\"{}\">", link.get("type")?))
             }
-            "rust" => self.build_wasm(link, site),
+            // With `async`, it does not wait for the app's script.
+            "inline" => Ok(format!("<script type=\"module\" async>{}</script>", files::read_text(&source)?)),
+            "rust" => self.build_wasm(link),
             other => Err(format!("index.html: xtask does not support rel=\"{other}\"")),
         }
     }
-}
-
-/// The result of a step that may have run in another thread.
-fn join<T>(step: Option<ScopedJoinHandle<'_, Result<T, String>>>) -> Result<Option<T>, String> {
-    step.map(|step| step.join().map_err(|_| "a step of the build panicked")?).transpose()
 }
 
 /// A link's attributes.
@@ -151,33 +169,8 @@ fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, S
 fn write_with_hash(site: &Path, source: &Path, bytes: &[u8]) -> Result<String, String> {
     let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
     let name = format!("{}-{}.{}", part(source.file_stem()), fingerprint(&[bytes]), part(source.extension()));
-    write_file(&site.join(&name), bytes)?;
+    files::write(&site.join(&name), bytes)?;
     Ok(name)
-}
-
-fn read(file: &Path) -> Result<Vec<u8>, String> {
-    std::fs::read(file).map_err(|e| io_error("read", file, &e))
-}
-
-fn read_text(file: &Path) -> Result<String, String> {
-    std::fs::read_to_string(file).map_err(|e| io_error("read", file, &e))
-}
-
-fn write_file(file: &Path, bytes: &[u8]) -> Result<(), String> {
-    let folder = file.parent().unwrap_or(file);
-    std::fs::create_dir_all(folder).map_err(|e| io_error("make", folder, &e))?;
-    std::fs::write(file, bytes).map_err(|e| io_error("write", file, &e))
-}
-
-fn remove(folder: &Path) -> Result<(), String> {
-    match std::fs::remove_dir_all(folder) {
-        Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(io_error("remove", folder, &e)),
-        _ => Ok(()),
-    }
-}
-
-fn io_error(what: &str, path: &Path, error: &std::io::Error) -> String {
-    format!("cannot {what} {}: {error}", path.display())
 }
 
 #[cfg(test)]
@@ -203,7 +196,7 @@ mod tests {
             Ok(String::new())
         });
         assert!(page.is_ok_and(|page| !page.contains("data-trunk")));
-        let known = ["copy-file", "css", "icon", "rust"];
+        let known = ["copy-file", "css", "icon", "inline", "rust"];
         assert!(kinds.len() > 10 && kinds.iter().all(|kind| known.contains(&kind.as_str())), "{kinds:?}");
     }
 }

@@ -1,5 +1,6 @@
 //! Precompresses the site's files and reports their sizes.
 
+use crate::files;
 use crate::process::{command, output};
 use crate::tools::node;
 use std::collections::BTreeSet;
@@ -25,26 +26,9 @@ struct CompressedSize {
     brotli: u64,
 }
 
-/// Every file below a folder, in order.
-pub(crate) fn files(folder: &Path) -> Result<Vec<PathBuf>, String> {
-    let mut found = Vec::new();
-    let entries = std::fs::read_dir(folder).map_err(|e| format!("cannot read {}: {e}", folder.display()))?;
-    for entry in entries.flatten() {
-        let path = entry.path();
-        if path.is_dir() {
-            found.extend(files(&path)?);
-        } else {
-            found.push(path);
-        }
-    }
-    found.sort();
-    Ok(found)
-}
-
 /// A site's file names without content hashes: `style-1a2b….css` counts as `style.css`.
 pub(crate) fn unhashed_names(site: &Path) -> Result<BTreeSet<String>, String> {
-    let name = |file: &PathBuf| {
-        let name = file.strip_prefix(site).unwrap_or(file).to_string_lossy().replace('\\', "/");
+    let name = |name: &String| {
         let is_hash = |part: &str| part.len() >= 12 && part.bytes().all(|b| b.is_ascii_hexdigit());
         name.split('-')
             .map(|part| {
@@ -53,12 +37,12 @@ pub(crate) fn unhashed_names(site: &Path) -> Result<BTreeSet<String>, String> {
             })
             .collect()
     };
-    Ok(files(site)?.iter().map(name).collect())
+    Ok(files::names(site)?.iter().map(name).collect())
 }
 
 /// Writes `.gz` and `.br` versions of each file that compresses well, and prints a table of sizes in bytes.
 pub(crate) fn compress(root: &Path, site: &Path) -> Result<(), String> {
-    let files = files(site)?;
+    let files = files::below(site)?;
     let sizes = if node::present(root) { compress_files(root, &files) } else { None };
     println!("{:>10} {:>10} {:>10}", "bytes", "gzip", "brotli");
     let mut total_bytes = 0;

@@ -1,11 +1,10 @@
 //! `cargo xtask dist`: the optimised static site.
 
-use crate::bundle::{BuildKind, Bundler};
-use crate::compress;
-use crate::download_size;
-use crate::process::{Failure, command, on_path, output, run as run_command};
-use crate::tools::{self, browser, install, node};
-use std::ffi::OsString;
+use crate::bundle::{self, BuildKind};
+use crate::process::{Failure, command, on_path, output, refuse_arguments, run as run_command};
+use crate::tools::programs::WASM_BINDGEN;
+use crate::tools::{install, node};
+use crate::{compress, download_size, files};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
@@ -30,9 +29,7 @@ const FEATURES: [&str; 8] = [
 const PASSES: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
-    if let Some(arg) = args.first() {
-        return Err(Failure::Usage(format!("unknown argument `{arg}` for dist")));
-    }
+    refuse_arguments("dist", args)?;
     build_for_hosting(root, &root.join("dist"))?;
     println!("The site is in dist/. Copy it to any folder on a static web server.");
     Ok(ExitCode::SUCCESS)
@@ -40,7 +37,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 
 /// Builds, compresses and checks the site.
 pub(crate) fn build_for_hosting(root: &Path, site: &Path) -> Result<(), String> {
-    build(root, BuildKind::Release, site)?;
+    bundle::build(root, BuildKind::Release, site)?;
     compress::compress(root, site)?;
     check_paths(site)?;
     smoke_test(root, site)?;
@@ -62,71 +59,37 @@ fn smoke_test(root: &Path, site: &Path) -> Result<(), String> {
         println!("Skipped the smoke test: `cargo xtask test` has not installed the browser tests yet.");
         return Ok(());
     }
-    let mut playwright = node::playwright(&node::packages(root)?, &["test", "--project=desktop", "smoke.spec.ts"]);
-    run_command(playwright.env("LIGHTCONE_SITE", site).env("LIGHTCONE_CHROMIUM_PATH", browser::find(root)?))
+    let mut playwright = node::playwright(root, &["test", "--project=desktop", "smoke.spec.ts"])?;
+    run_command(playwright.env("LIGHTCONE_SITE", site))
 }
 
-/// Where `test` and `bench` put the page, so that they leave dist/ alone.
-pub(crate) fn site_for_tests(root: &Path) -> PathBuf {
-    root.join("target").join("site")
-}
-
-/// Builds the page into a folder.
-pub(crate) fn build(root: &Path, kind: BuildKind, site: &Path) -> Result<(), String> {
-    build_parts(root, kind, true, site)
-}
-
-pub(crate) fn build_parts(root: &Path, kind: BuildKind, has_guides: bool, site: &Path) -> Result<(), String> {
-    tools::wasm_target(root)?;
-    let flags = (kind != BuildKind::Dev).then(|| rust_flags(root)).flatten();
-    let (bindgen, shrink) = (&|| tools::wasm_bindgen(root), &|wasm: &Path| optimise(root, wasm));
-    Bundler { root, bindgen, kind, has_guides, flags, shrink }.build(site)
-}
-
-/// Builds the page with trunk instead of `Bundler`.
-pub(crate) fn build_by_trunk(root: &Path, trunk: &Path, site: &Path) -> Result<(), String> {
-    let bindgen = tools::wasm_bindgen(root)?;
-    let folders = bindgen.parent().map(PathBuf::from).into_iter();
+/// Checks that trunk builds the same files. Returns false if trunk is missing, since xtask does not need it.
+pub(crate) fn compare_with_trunk(root: &Path, site: &Path) -> Result<bool, String> {
+    let Some(trunk) = on_path("trunk") else {
+        println!("Skipped the comparison with trunk's build: trunk is not on PATH.");
+        return Ok(false);
+    };
+    let other = root.join("target/site-by-trunk");
+    let folders = WASM_BINDGEN.find(root)?.parent().map(PathBuf::from).into_iter();
     let path = std::env::var_os("PATH").unwrap_or_default();
     let path = std::env::join_paths(folders.chain(std::env::split_paths(&path))).unwrap_or(path);
-    let mut build = command(root, trunk, &["build", "--release", "--dist", &site.to_string_lossy()]);
+    let mut build = command(root, trunk, &["build", "--release", "--dist", &other.to_string_lossy()]);
     build.env("PATH", path).env("TRUNK_SKIP_VERSION_CHECK", "true");
     // The convention is NO_COLOR=1; trunk 0.21 understands only `true` and stops otherwise.
     build.env_remove("NO_COLOR");
     // Use the same flags to avoid recompiling.
-    if let Some(flags) = rust_flags(root) {
-        build.env("CARGO_ENCODED_RUSTFLAGS", flags);
-    }
-    run_command(&mut build)
-}
+    run_command(build.envs(bundle::release_flags()))?;
 
-/// The flags for the optimised page; `None` if the user has set their own flags.
-fn rust_flags(root: &Path) -> Option<OsString> {
-    ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"]
-        .iter()
-        .all(|name| std::env::var_os(name).is_none())
-        .then(|| path_flags(root))
-}
-
-/// Flags that keep local paths out of panic messages.
-pub(crate) fn path_flags(root: &Path) -> OsString {
-    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| {
-        let home = if cfg!(windows) { "USERPROFILE" } else { "HOME" };
-        std::env::var_os(home).map(|home| PathBuf::from(home).join(".cargo"))
-    });
-    let mut flags = OsString::from("--remap-path-prefix=");
-    flags.push(root);
-    flags.push("=lightcone");
-    if let Some(home) = home {
-        flags.push("\u{1f}--remap-path-prefix=");
-        flags.push(home);
-        flags.push("=cargo");
-    }
-    flags
+    let (ours, trunks) = (compress::unhashed_names(site)?, compress::unhashed_names(&other)?);
+    // Only xtask joins the style sheets, splits the page and lists the files for offline use.
+    let only_trunk = trunks.difference(&ours).filter(|name| !name.ends_with(".css"));
+    let is_extra = |name: &str| ["files.js", "parts/", "recordings/"].iter().any(|extra| name.contains(extra));
+    let missing = Vec::from_iter(only_trunk.chain(ours.difference(&trunks).filter(|name| !is_extra(name))));
+    if missing.is_empty() { Ok(true) } else { Err(format!("trunk and xtask build different pages: {missing:?}")) }
 }
 
 /// Shrinks a wasm file if wasm-opt is available.
-fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
+pub(crate) fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     let Some(mut wasm_opt) = wasm_opt(root)? else {
         println!("The site is larger than necessary: wasm-opt is not on PATH, and installing it requires Node.");
         return Ok(());
@@ -134,7 +97,7 @@ fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     let smaller = wasm.with_extension("wasm.tmp");
     wasm_opt.args(PASSES).args(FEATURES).arg(wasm).arg("-o").arg(&smaller);
     run_command(&mut wasm_opt)?;
-    std::fs::rename(&smaller, wasm).map_err(|e| format!("cannot replace {}: {e}", wasm.display()))
+    files::rename(&smaller, wasm)
 }
 
 /// The wasm-opt command, from PATH or else from the npm package in the tool cache.
@@ -174,8 +137,7 @@ fn binaryen_version(printed: &str) -> Option<u32> {
 
 /// Rejects absolute paths, since the site must work under any sub-path.
 fn check_paths(site: &Path) -> Result<(), String> {
-    let page =
-        std::fs::read_to_string(site.join("index.html")).map_err(|e| format!("cannot read dist/index.html: {e}"))?;
+    let page = files::read_text(&site.join("index.html"))?;
     match absolute_path(&page) {
         Some(found) => Err(format!("dist/index.html contains an absolute path: {found}")),
         None => Ok(()),

@@ -1,6 +1,6 @@
 //! Limits what a first visit downloads before a lab plays.
 
-use crate::{compress, split};
+use crate::{files, split};
 use flate2::Compression;
 use flate2::read::GzEncoder;
 use std::path::Path;
@@ -12,10 +12,10 @@ pub(crate) const BYTES_MAX: u64 = 1_630_000;
 
 pub(crate) fn check(site: &Path, bytes_max: u64) -> Result<(), String> {
     let index = site.join("index.html");
-    let page = fs::read_to_string(&index).map_err(|e| format!("cannot read {}: {e}", index.display()))?;
+    let page = files::read_text(&index)?;
     let (mut shell, mut largest_lab) = (gzip_bytes(&index)?, None);
-    for file in compress::files(site)? {
-        let name = file.strip_prefix(site).unwrap_or(&file).to_string_lossy().replace('\\', "/");
+    for name in files::names(site)? {
+        let file = site.join(&name);
         if is_lab_part(&name) {
             largest_lab = largest_lab.max(Some(gzip_bytes(&file)?));
         } else if ["", "./"].iter().any(|prefix| page.contains(&format!("=\"{prefix}{name}\""))) {
@@ -37,7 +37,7 @@ fn is_lab_part(name: &str) -> bool {
 
 fn gzip_bytes(file: &Path) -> Result<u64, String> {
     let count = |content| io::copy(&mut GzEncoder::new(content, Compression::default()), &mut io::sink());
-    fs::File::open(file).and_then(count).map_err(|e| format!("cannot read {}: {e}", file.display()))
+    fs::File::open(file).and_then(count).map_err(|e| files::error("read", file, &e))
 }
 
 #[cfg(test)]

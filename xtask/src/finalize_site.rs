@@ -1,7 +1,8 @@
 //! The last build step, which depends on all other files: adds the content security policy with the hashes of inline
 //! scripts, and the list of files to cache for offline use.
 
-use crate::bundle::generated::RECORDINGS_FOLDER;
+use crate::bundle::RECORDINGS_FOLDER;
+use crate::files::{self, fingerprint};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
@@ -16,29 +17,18 @@ const START: &str = "<script src=\"./offline.js\" defer></script>";
 /// The policy is inserted before this tag, which precedes all scripts.
 const BEFORE: &str = "<meta name=\"viewport\"";
 
-/// A content hash of twelve hex digits.
-pub(crate) fn fingerprint(parts: &[&[u8]]) -> String {
-    let mut hash = Sha256::new();
-    for part in parts {
-        hash.update((part.len() as u64).to_le_bytes());
-        hash.update(part);
-    }
-    hash.finalize().iter().take(6).map(|byte| format!("{byte:02x}")).collect()
-}
-
 /// Adds the policy and offline support to a built site.
 pub(crate) fn finalize(site: &Path) -> Result<(), String> {
     let file = site.join("index.html");
-    let page = std::fs::read_to_string(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
+    let page = files::read_text(&file)?;
     if page.contains(START) {
         return Err(format!("{} is already finalized", site.display()));
     }
     let page = page.replacen("</body>", &format!("{START}\n</body>"), 1);
     let policy = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n", policy(&page));
     let at = page.find(BEFORE).ok_or("index.html has no viewport tag")?;
-    std::fs::write(&file, format!("{}{policy}{}", &page[..at], &page[at..]))
-        .and_then(|()| std::fs::write(site.join(LIST), list(site)?))
-        .map_err(|e| format!("cannot write to {}: {e}", site.display()))
+    files::write(&file, format!("{}{policy}{}", &page[..at], &page[at..]))?;
+    files::write(&site.join(LIST), list(site)?)
 }
 
 /// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because positions and colours are
@@ -64,14 +54,12 @@ fn scripts(page: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-fn list(site: &Path) -> std::io::Result<String> {
-    let files = crate::compress::files(site).map_err(std::io::Error::other)?;
+fn list(site: &Path) -> Result<String, String> {
     let (mut names, mut prints) = (Vec::new(), Vec::new());
-    for file in files {
-        let name = file.strip_prefix(site).unwrap_or(&file).to_string_lossy().replace('\\', "/");
+    for name in files::names(site)? {
         // Recordings only bridge the download of the interpreter.
         if name != LIST && name != WORKER && !name.starts_with(RECORDINGS_FOLDER) {
-            prints.push(fingerprint(&[name.as_bytes(), &std::fs::read(&file)?]));
+            prints.push(fingerprint(&[name.as_bytes(), &files::read(&site.join(&name))?]));
             names.push(format!("  './{name}',\n"));
         }
     }
@@ -95,11 +83,5 @@ mod tests {
     #[test]
     fn line_ends_do_not_change_the_policy() {
         assert_eq!(policy("<script>a\r\nb\rc</script>"), policy("<script>a\nb\nc</script>"));
-    }
-
-    #[test]
-    fn a_fingerprint_follows_from_every_part() {
-        assert_eq!(fingerprint(&[b"a", b"b"]).len(), 12);
-        assert_ne!(fingerprint(&[b"a", b"b"]), fingerprint(&[b"ab", b""]));
     }
 }

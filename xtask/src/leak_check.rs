@@ -1,9 +1,10 @@
 //! Checks that the build's environment variables are not in what is published. RustPython embeds all that it can see.
 //!
 //! The alias in `.cargo/config.toml` sets the marker for every `cargo xtask` command, not only for the tests. Cargo does
-//! not rebuild RustPython when the environment changes, so the interpreter under test may come from `serve` or `dist`.
+//! not rebuild RustPython when the environment changes, so the interpreter under test may come from an earlier command
+//! or another clone.
 
-use crate::compress::files;
+use crate::files;
 use std::path::Path;
 
 const VARIABLE: &str = "LIGHTCONE_LEAK_MARKER";
@@ -15,12 +16,12 @@ pub(crate) fn marker() -> Option<String> {
 
 /// Fails if any file in a folder contains the marker.
 pub(crate) fn check(site: &Path, marker: &str) -> Result<(), String> {
-    for file in files(site)? {
-        let bytes = std::fs::read(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
+    for file in files::below(site)? {
+        let bytes = files::read(&file)?;
         if String::from_utf8_lossy(&bytes).contains(marker) {
             return Err(format!(
                 "{} contains the value of {VARIABLE}, so the build leaks its environment. After fixing that, delete \
-                 target/python and target/clean, where the leak is cached",
+                 target/clean and the cache folder, which keep the leak",
                 file.display()
             ));
         }

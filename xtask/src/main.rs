@@ -8,13 +8,14 @@
 )]
 
 mod bench;
+mod build_cache;
 mod bundle;
 mod clean_build;
 mod compress;
 mod dist;
 mod download_size;
+mod files;
 mod finalize_site;
-mod ignored_tests;
 mod leak_check;
 mod licences;
 mod manual;
@@ -22,13 +23,9 @@ mod new_lab;
 mod process;
 mod python;
 mod release;
-mod semver;
 mod serve;
 mod split;
 mod test;
-mod test_build;
-mod test_counts;
-mod test_times;
 mod tools;
 mod trunk_hook;
 mod wasm_binary;
@@ -44,11 +41,17 @@ cargo xtask <command>
             --open        open it in the browser
             --port N      port to use instead of 8080 (the next free one if it is busy)
             --release     the optimised page that `dist` makes (builds more slowly)
-  test    Run the tests and linters; the last line gives the totals
-            --quick             only fmt, rust and clippy, with fewer cases; unit tests only of changed crates
-            --full              all random cases, searches and sweeps, on the release build of the page
+  test    Run the stages rust and browser; the last line gives the totals
+            --quick             test and lint what the uncommitted changes affect, or else the last commit
+            --full              every stage with all random cases, searches and sweeps, on the release build
             --without-browser   skip the browser tests
-            [stage...]          only these: fmt rust tools wasm browser clippy semver
+            [stage...]          only these:
+                                  rust      the native tests
+                                  browser   the browser tests that work on the page of `serve`
+                                  lint      the format, linters and type checkers
+                                  exports   LaTeX, Typst and other programs check our figures
+                                  site      the split page, Python in the browser and the manual
+                                  semver    compare the Rust API with the last release
             [-- arguments]      passed to Playwright
   dist    Build the optimised static site in dist/, and check its size and that it loads
   release site|cli
@@ -61,12 +64,14 @@ cargo xtask <command>
           Build the manual into the site in FOLDER, and check its links
   pictures
           Redraw docs/figures; LIGHTCONE_SITE and LIGHTCONE_CLI name existing builds to use
+  generate
+          Rewrite static/generated after a change to a lab, a guide, the glossary or the gallery
   licences
           Regenerate static/licences.txt after a dependency has changed (needs npm)
   new-lab NAME
           Create and register the lab core/labs/NAME, as a copy of the example
 
-Missing tools (wasm-bindgen, wasm-opt, mdBook) are installed in the user's cache folder;
+Missing tools and compiled third-party crates are kept in the user's cache folder;
 set LIGHTCONE_TOOLS to use another folder. LIGHTCONE_CHROMIUM selects the browser for tests.
 ";
 
@@ -97,11 +102,13 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "python" => python::run(&root, rest),
         "manual" => manual::run(&root, rest),
         "pictures" => manual::pictures(&root, rest),
+        "generate" => test::generate(&root, rest),
+        "trunk-hook" => trunk_hook::run(&root, rest),
         "licences" | "licenses" => licences::run(&root, rest),
         "new-lab" => new_lab::run(&root, rest),
         other => Err(Failure::Usage(format!(
             "unknown command `{other}`: expected serve, test, dist, release, bench, python, manual, pictures, \
-             licences or new-lab"
+             generate, licences or new-lab"
         ))),
     }
 }

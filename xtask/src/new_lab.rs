@@ -1,6 +1,6 @@
 //! `cargo xtask new-lab NAME`: copies the example lab into `core/labs/NAME` and registers it.
 
-use crate::compress;
+use crate::files;
 use crate::process::{Failure, cargo, run as run_command};
 use std::path::Path;
 use std::process::ExitCode;
@@ -12,9 +12,7 @@ const REGISTRY: &str = "core/labs/src/lib.rs";
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let [name] = args else { return Err(Failure::Usage("new-lab takes one name, such as two-phase-commit".into())) };
     for (file, text) in plan(root, name)? {
-        let path = root.join(&file);
-        let written = std::fs::create_dir_all(path.parent().unwrap_or(root)).and_then(|()| std::fs::write(&path, text));
-        written.map_err(|e| format!("cannot write {file}: {e}"))?;
+        files::write(&root.join(file), text)?;
     }
     run_command(&mut cargo(root, &["fmt", "-p", "lightcone-labs", "-p", &format!("lightcone-{name}")]))?;
     println!("Created core/labs/{name} with a token ring as a starting point. See docs/adding-a-lab.md.");
@@ -26,26 +24,21 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 
 /// The files to write, with their paths from the project's root.
 fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
-    let read = |file: &Path| {
-        let text = std::fs::read_to_string(root.join(file));
-        text.map(|text| text.replace("\r\n", "\n")).map_err(|e| format!("cannot read {}: {e}", file.display()))
-    };
+    let read = |file: &str| files::read_text(&root.join(file)).map(|text| text.replace("\r\n", "\n"));
     let is_word = |word: &str| !word.is_empty() && word.bytes().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
     if !name.starts_with(|c: char| c.is_ascii_lowercase()) || !name.split('-').all(is_word) {
         return Err(format!("invalid lab name `{name}`: start with a letter, and use a-z, 0-9 and single hyphens"));
     }
     let (folder, package, module) = (format!("core/labs/{name}"), format!("lightcone-{name}"), name.replace('-', "_"));
-    if root.join(&folder).exists() || read("Cargo.lock".as_ref())?.contains(&format!("name = \"{package}\"")) {
+    if root.join(&folder).exists() || read("Cargo.lock")?.contains(&format!("name = \"{package}\"")) {
         return Err(format!("the name `{name}` is taken: {folder} or the package {package} exists"));
     }
     let mut files = vec![
         (format!("{folder}/Cargo.toml"), include_str!("new_lab/Cargo.toml.in").replace("NAME", name)),
         (format!("{folder}/src/tests.rs"), include_str!("new_lab/tests.rs.in").into()),
     ];
-    let example = root.join(EXAMPLE);
-    for file in compress::files(&example)? {
-        let inside = file.strip_prefix(&example).unwrap_or(&file);
-        files.push((format!("{folder}/src/{}", inside.display()), renamed(&read(&file)?, name)));
+    for file in files::names(&root.join(EXAMPLE))? {
+        files.push((format!("{folder}/src/{file}"), renamed(&read(&format!("{EXAMPLE}/{file}"))?, name)));
     }
     let registrations = [
         ("Cargo.toml", vec![("lightcone-labs =", format!("{package} = {{ path = \"{folder}\" }}\n"))]),
@@ -59,7 +52,7 @@ fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
         ),
     ];
     for (file, lines) in registrations {
-        let mut text = read(file.as_ref())?;
+        let mut text = read(file)?;
         for (before, line) in lines {
             text.insert_str(text.find(before).ok_or_else(|| format!("{file} has no line with `{before}`"))?, &line);
         }

@@ -21,6 +21,10 @@ impl From<String> for Failure {
     }
 }
 
+pub(crate) fn refuse_arguments(task: &str, args: &[String]) -> Result<(), Failure> {
+    args.first().map_or(Ok(()), |arg| Err(Failure::Usage(format!("unknown argument `{arg}` for {task}"))))
+}
+
 /// A command that runs in the project's folder.
 pub(crate) fn command(root: &Path, program: impl AsRef<OsStr>, args: &[&str]) -> Command {
     let mut command = Command::new(program);
@@ -31,12 +35,7 @@ pub(crate) fn command(root: &Path, program: impl AsRef<OsStr>, args: &[&str]) ->
 /// The cargo that runs this program.
 pub(crate) fn cargo(root: &Path, args: &[&str]) -> Command {
     let program = std::env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"));
-    let mut cargo = command(root, program, args);
-    if std::env::var_os("CI").is_some() {
-        // CI never rebuilds, so incremental compilation would only cost time and disk space.
-        cargo.env("CARGO_INCREMENTAL", "0");
-    }
-    cargo
+    command(root, program, args)
 }
 
 /// The packages that `cargo metadata` lists with these options.
@@ -48,20 +47,15 @@ pub(crate) fn cargo_packages(root: &Path, options: &[&str]) -> Option<Vec<Value>
 
 /// The folder into which cargo builds.
 pub(crate) fn target_folder(root: &Path) -> PathBuf {
-    std::env::var_os("CARGO_TARGET_DIR").map_or(root.join("target"), PathBuf::from)
+    std::env::var_os("CARGO_TARGET_DIR").map_or(root.join("target"), |folder| root.join(folder))
 }
 
 /// A low-priority cargo, which uses the cores that a longer build leaves idle.
 pub(crate) fn background_cargo(root: &Path, args: &[&str]) -> Command {
-    with_low_priority(root, cargo(root, args))
-}
-
-/// The same command at the lowest priority, if `nice` exists.
-pub(crate) fn with_low_priority(root: &Path, original: Command) -> Command {
-    let Some(nice) = on_path("nice").filter(|_| cfg!(unix)) else { return original };
+    let cargo = cargo(root, args);
+    let Some(nice) = on_path("nice").filter(|_| cfg!(unix)) else { return cargo };
     let mut niced = command(root, nice, &["-n", "19"]);
-    niced.arg(original.get_program()).args(original.get_args());
-    niced.envs(original.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    niced.arg(cargo.get_program()).args(args);
     niced
 }
 

@@ -4,17 +4,18 @@ mod file_name;
 mod loop_hook;
 mod refcount_patch;
 
-use crate::clean_build::clean_cargo;
-use crate::process::{Failure, run as run_command};
-use crate::serve::{SERVED_FLAG, report_python_build};
-use crate::tools;
-use crate::trunk_hook::{self, StagedSite};
+use crate::clean_build::{self, clean_cargo};
+use crate::process::{Failure, command, output};
+use crate::tools::{self, WASM_TARGET, install};
+use crate::{build_cache, files};
 use std::path::Path;
 use std::process::{Command, ExitCode};
+use wasmparser::{Parser, Payload};
 
 /// The site's folder of the files that only programs need.
 pub(crate) const FOLDER: &str = "python";
-const TARGET: &str = "wasm32-unknown-unknown";
+const SYNCHRONOUS_BYTES_MAX: usize = 8 << 20;
+const PROFILE: &str = "python";
 const FLAGS: [&str; 3] =
     ["--cfg=getrandom_backend=\"custom\"", "-Clink-arg=-zstack-size=8388608", "-Clink-arg=--max-memory=1073741824"];
 /// The tag in `index.html` that tells `static/python.js` how large the download is.
@@ -22,29 +23,9 @@ const FLAGS: [&str; 3] =
 const META_TAGS: [&str; 2] = ["<meta name=\"lightcone-python\"", "<meta name=lightcone-python"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
-    tools::wasm_target(root)?;
-    match Vec::from_iter(args.iter().map(String::as_str))[..] {
-        [] => add_to_trunk_site(root)?,
-        [trunk_hook::BACKGROUND_OPTION, dist] => report_python_build(|| {
-            let interpreter = build(root)?;
-            trunk_hook::wait_until_published(dist.as_ref());
-            interpreter.copy_to(dist.as_ref())
-        }),
-        [site] => build(root)?.copy_to(Path::new(site))?,
-        _ => return Err(Failure::Usage("python takes one folder".into())),
-    }
+    let [site] = args else { return Err(Failure::Usage("python takes one folder".into())) };
+    build(root)?.copy_to(site.as_ref())?;
     Ok(ExitCode::SUCCESS)
-}
-
-fn add_to_trunk_site(root: &Path) -> Result<(), String> {
-    let site = StagedSite::find()?;
-    if site.is_served() {
-        trunk_hook::start_in_background(root, "python")?;
-        return site.replace_page(&site.page.replacen("<script", &format!("<script>{SERVED_FLAG}</script><script"), 1));
-    }
-    let interpreter = build(root)?;
-    interpreter.copy_to(&site.folder)?;
-    site.replace_page(&interpreter.announce(&site.page)?)
 }
 
 pub(crate) fn file_name(root: &Path) -> Result<String, String> {
@@ -53,8 +34,8 @@ pub(crate) fn file_name(root: &Path) -> Result<String, String> {
 
 /// A cargo subcommand, such as `build`, with the interpreter's flags and a clean environment.
 pub(crate) fn cargo_command(root: &Path, subcommand: &str) -> Result<Command, String> {
-    let args = [subcommand, "--package", "lightcone-python-wasm", "--target", TARGET, "--profile", "python"];
-    let mut command = clean_cargo(root, &args, "target/python", &FLAGS)?;
+    let args = [subcommand, "--package", "lightcone-python-wasm", "--target", WASM_TARGET, "--profile", PROFILE];
+    let mut command = clean_cargo(root, &args, &FLAGS)?;
     command.arg(refcount_patch::prepare(root)?);
     Ok(command)
 }
@@ -65,28 +46,51 @@ pub(crate) struct Interpreter {
     module: Vec<u8>,
 }
 
-/// wasm-opt is left out: it makes the compressed file at most 2% smaller, and `-Oz` makes it larger.
+/// Takes the interpreter from the cache, or compiles it.
 pub(crate) fn build(root: &Path) -> Result<Interpreter, String> {
     let name = file_name(root)?;
-    run_command(&mut cargo_command(root, "build")?)?;
+    // The name leaves out the compiler and its settings, which do not change the interpreter's behaviour.
+    let compiler = output(&mut command(root, "rustc", &["--version"])).unwrap_or_default();
+    let profiles = files::read(&root.join("Cargo.toml"))?;
+    let flags = [include_str!("python.rs"), include_str!("clean_build.rs")].concat();
+    let key = files::fingerprint(&[name.as_bytes(), compiler.as_bytes(), &profiles, flags.as_bytes()]);
+    let folder = format!("python-{key}");
+    let cached = install::cache_folder()?.join(&folder).join(&name);
+    if !cached.is_file() {
+        install::install(&folder, |to| files::write(&to.join(&name), compile(root)?))?;
+    }
+    Ok(Interpreter { name, module: files::read(&cached)? })
+}
 
-    let built = root.join("target/python").join(TARGET).join("python/lightcone_python_wasm.wasm");
-    let module = std::fs::read(&built).map_err(|e| format!("cannot read {}: {e}", built.display()))?;
-    let module = loop_hook::insert(&module).map_err(|e| format!("{}: {e}", built.display()))?;
-    Ok(Interpreter { name, module })
+/// wasm-opt is left out: it makes the compressed file at most 2% smaller, and `-Oz` makes it larger.
+fn compile(root: &Path) -> Result<Vec<u8>, String> {
+    tools::wasm_target(root)?;
+    let target = root.join(clean_build::TARGET_FOLDER);
+    build_cache::build(cargo_command(root, "build")?.arg(build_cache::MESSAGE_FORMAT), &target, PROFILE).result?;
+    let built = target.join(WASM_TARGET).join(PROFILE).join("lightcone_python_wasm.wasm");
+    let module = loop_hook::insert(&files::read(&built)?).map_err(|e| format!("{}: {e}", built.display()))?;
+    check_code_size(&module).map(|()| module)
+}
+
+/// `static/python.js` instantiates everything but the data synchronously, and most tests turn Chromium's limit for that off.
+fn check_code_size(module: &[u8]) -> Result<(), String> {
+    let data_start = Parser::new(0).parse_all(module).find_map(|payload| match payload {
+        Ok(Payload::DataSection(section)) => Some(section.range().start),
+        _ => None,
+    });
+    match data_start.unwrap_or(module.len()) {
+        ..=SYNCHRONOUS_BYTES_MAX => Ok(()),
+        bytes => Err(format!("the interpreter has {bytes} bytes of code, and Chromium allows {SYNCHRONOUS_BYTES_MAX}")),
+    }
 }
 
 impl Interpreter {
     pub(crate) fn copy_to(&self, site: &Path) -> Result<(), String> {
-        let folder = site.join(FOLDER);
-        let copy = || {
-            std::fs::create_dir_all(&folder)?;
-            // A browser may be waiting for the file, and must not get half of it.
-            let temporary = folder.join(format!("{}.tmp", std::process::id()));
-            std::fs::write(&temporary, &self.module)?;
-            std::fs::rename(temporary, folder.join(&self.name))
-        };
-        copy().map_err(|e| format!("cannot copy the interpreter to {}: {e}", folder.display()))
+        // A browser may be waiting for the file, and must not get half of it.
+        let file = site.join(FOLDER).join(&self.name);
+        let temporary = files::temporary_beside(&file);
+        files::write(&temporary, &self.module)?;
+        files::rename(&temporary, &file)
     }
 
     /// The text of `index.html` with the file's name and size.
@@ -100,6 +104,17 @@ impl Interpreter {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::wasm_binary::{CUSTOM_SECTION, HEADER, push_sized};
+
+    #[test]
+    fn only_the_code_counts_towards_chromiums_limit() {
+        const DATA_SECTION: u8 = 11;
+        for (section, fits) in [(CUSTOM_SECTION, false), (DATA_SECTION, true)] {
+            let mut module = [HEADER, &[section]].concat();
+            push_sized(&vec![0; SYNCHRONOUS_BYTES_MAX], &mut module);
+            assert_eq!(check_code_size(&module).is_ok(), fits);
+        }
+    }
 
     #[test]
     fn the_interpreter_is_announced_in_a_minified_page_too() {

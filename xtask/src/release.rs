@@ -1,8 +1,8 @@
 //! `cargo xtask release`: the ZIP files for people who have no compiler.
 
-use crate::clean_build::clean_cargo;
+use crate::clean_build::{self, clean_cargo};
 use crate::process::{Failure, command, output, run as run_command};
-use crate::{compress, dist, leak_check};
+use crate::{dist, files, leak_check};
 use flate2::Compression;
 use flate2::write::DeflateEncoder;
 use rawzip::{CompressionMethod, ZipArchiveWriter};
@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const OUTPUT_FOLDER: &str = "target/artifacts";
-const CLEAN_TARGET_FOLDER: &str = "target/clean";
 /// The one folder in each ZIP file.
 const TOP_FOLDER: &str = "lightcone";
 const LICENCE_FILES: [&str; 3] = ["LICENSE-MIT", "LICENSE-APACHE", "static/licences.txt"];
@@ -37,17 +36,15 @@ fn package_cli(root: &Path) -> Result<PathBuf, String> {
     let args = ["build", "--release", "--locked", "--package", "lightcone"];
     // Otherwise Windows users would have to install the Visual C++ runtime.
     let flags: &[&str] = if cfg!(windows) { &["-Ctarget-feature=+crt-static"] } else { &[] };
-    run_command(&mut clean_cargo(root, &args, CLEAN_TARGET_FOLDER, flags)?)?;
+    run_command(&mut clean_cargo(root, &args, flags)?)?;
 
-    let program = root.join(CLEAN_TARGET_FOLDER).join(format!("release/lightcone{EXE_SUFFIX}"));
+    let program = root.join(clean_build::TARGET_FOLDER).join(format!("release/lightcone{EXE_SUFFIX}"));
     output(&mut command(root, &program, &["run", "program/first"]))
         .ok_or_else(|| format!("{} cannot run the scenario program/first", program.display()))?;
     let folder = root.join("target/release-cli");
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).map_err(|e| format!("cannot make {}: {e}", folder.display()))?;
+    files::remove_folder(&folder)?;
     for file in LICENCE_FILES.map(|name| root.join(name)).into_iter().chain([program]) {
-        let copy = folder.join(file.file_name().unwrap_or_default());
-        std::fs::copy(&file, copy).map_err(|e| format!("cannot copy {}: {e}", file.display()))?;
+        files::copy(&file, &folder.join(file.file_name().unwrap_or_default()))?;
     }
     package(root, &folder, &format!("{OS}-{ARCH}"))
 }
@@ -56,7 +53,7 @@ fn package(root: &Path, folder: &Path, name: &str) -> Result<PathBuf, String> {
     let marker = leak_check::marker().ok_or("start this with `cargo xtask release`, which checks for leaks")?;
     leak_check::check(folder, &marker)?;
     let archive = root.join(OUTPUT_FOLDER).join(format!("lightcone-{name}.zip"));
-    let files = compress::files(folder)?;
+    let files = files::below(folder)?;
     write_zip(&archive, folder, &files).map_err(|e| format!("cannot write {}: {e}", archive.display()))?;
     Ok(archive)
 }

@@ -2,9 +2,9 @@
 
 mod http_server;
 
-use crate::bundle::{BuildKind, generated};
+use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, command};
-use crate::{compress, dist, python};
+use crate::{files, manual, python};
 use http_server::BuildState;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
@@ -57,9 +57,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let site = root.join("target").join("serve");
     let watched = watched(&std::fs::read_to_string(root.join("Trunk.toml")).unwrap_or_default());
     let mut seen = newest(root, &watched);
-    // Their converter needs a native build of all labs, which would delay the page by a fifth.
-    let defers_guides = kind == BuildKind::Dev;
-    dist::build_parts(root, kind, !defers_guides, &site)?;
+    bundle::build(root, kind, &site)?;
     let port = (options.port..=options.port.saturating_add(EXTRA_PORTS))
         .find(|port| is_free(*port))
         .ok_or_else(|| format!("port {} and the next {EXTRA_PORTS} ports are in use", options.port))?;
@@ -78,22 +76,21 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
         let (root, address) = (root.to_path_buf(), address.clone());
         std::thread::spawn(move || open(&root, &address));
     }
-    if defers_guides {
-        println!("Checking the guides and building the glossary; labs and guides already work.");
-        if let Err(error) = generated::write(root, kind, &site) {
-            println!("{error}; the glossary is missing");
+    let complete_in_background = || {
+        let (root, site) = (root.to_path_buf(), site.clone());
+        if kind == BuildKind::Dev {
+            std::thread::spawn(move || add_python_and_manual(&root, &site));
         }
-    }
-    builds.release_guides();
-    add_python_and_manual(root, kind, &site);
+    };
+    complete_in_background();
     loop {
         std::thread::sleep(POLL_INTERVAL);
         let now = newest(root, &watched);
         if now != seen {
             seen = now;
-            match dist::build(root, kind, &site) {
+            match bundle::build(root, kind, &site) {
                 Ok(()) => {
-                    add_python_and_manual(root, kind, &site);
+                    complete_in_background();
                     builds.increment();
                     println!("Rebuilt the page: {address}");
                 }
@@ -103,29 +100,19 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     }
 }
 
-/// Builds them in the background. The first build takes minutes, and only one lab has to wait for it.
-fn add_python_and_manual(root: &Path, kind: BuildKind, site: &Path) {
-    if kind != BuildKind::Dev {
-        return;
-    }
-    let (root, site) = (root.to_path_buf(), site.to_path_buf());
-    std::thread::spawn(move || {
-        std::thread::scope(|scope| {
-            scope.spawn(|| report_python_build(|| python::build(&root)?.copy_to(&site)));
-            match crate::manual::build(&root, &site) {
-                Ok(()) => println!("The manual is ready."),
-                Err(error) => println!("{error}; the manual is missing"),
-            }
-        })
+/// The first build of these takes minutes, and only one lab has to wait for it.
+pub(crate) fn add_python_and_manual(root: &Path, site: &Path) {
+    std::thread::scope(|scope| {
+        scope.spawn(|| match manual::build(root, site) {
+            Ok(()) => println!("The manual is ready."),
+            Err(error) => println!("{error}; the manual is missing"),
+        });
+        println!("Building the Python interpreter; all other labs already work.");
+        match python::build(root).and_then(|interpreter| interpreter.copy_to(site)) {
+            Ok(()) => println!("The Python interpreter is ready."),
+            Err(error) => println!("{error}; programs cannot run"),
+        }
     });
-}
-
-pub(crate) fn report_python_build(build: impl FnOnce() -> Result<(), String>) {
-    println!("Building the Python interpreter; all other labs already work.");
-    match build() {
-        Ok(()) => println!("The Python interpreter is ready."),
-        Err(error) => println!("{error}; programs cannot run"),
-    }
 }
 
 /// The `watch` list in the text of Trunk.toml.
@@ -138,7 +125,7 @@ fn watched(trunk: &str) -> Vec<String> {
 fn newest(root: &Path, watched: &[String]) -> (Option<SystemTime>, usize) {
     let mut found = (None, 0);
     for path in watched.iter().map(|name| root.join(name)) {
-        let files = if path.is_dir() { compress::files(&path).unwrap_or_default() } else { vec![path] };
+        let files = if path.is_dir() { files::below(&path).unwrap_or_default() } else { vec![path] };
         for file in files {
             found.0 = found.0.max(file.metadata().and_then(|m| m.modified()).ok());
             found.1 += 1;

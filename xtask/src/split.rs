@@ -3,11 +3,11 @@
 //! The splitter makes a chunk for every set of parts that share some code, about a hundred in all. A part's file packs
 //! all its chunks, so that a lab takes one request.
 
-use crate::process::{background_cargo, command, run};
+use crate::process::command;
 use crate::wasm_binary::{CUSTOM_SECTION, HEADER, push_sized};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
+use std::process::Stdio;
 
 /// The site's folder of parts.
 pub(crate) const FOLDER: &str = "parts";
@@ -16,25 +16,6 @@ pub(crate) const LAST_PART: &str = "tools";
 
 /// A part's name, and the names of its chunks.
 pub(crate) type Part = (String, Vec<String>);
-
-fn cargo_command(root: &Path, subcommand: &str) -> Command {
-    background_cargo(
-        root,
-        &[subcommand, "--locked", "--manifest-path", "xtask/split/Cargo.toml", "--target-dir", "target/splitter"],
-    )
-}
-
-pub(crate) fn build_splitter(root: &Path) -> Result<PathBuf, String> {
-    run(&mut cargo_command(root, "build"))?;
-    Ok(root.join(format!("target/splitter/debug/lightcone-splitter{}", std::env::consts::EXE_SUFFIX)))
-}
-
-/// Unlike `cargo clippy`, this reuses the compiled dependencies.
-pub(crate) fn lint_command(root: &Path) -> Command {
-    let mut lint = cargo_command(root, "rustc");
-    lint.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver").args(["--", "-D", "warnings"]);
-    lint
-}
 
 /// Writes `shell.wasm` and the chunks into a folder. Returns the parts in the order of their download.
 pub(crate) fn split(root: &Path, splitter: &Path, wasm: &Path, folder: &Path) -> Result<Vec<Part>, String> {

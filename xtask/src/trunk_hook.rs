@@ -1,56 +1,53 @@
-//! Helps a task add files to a site that trunk has built. `trunk build` waits for the task, and `trunk serve` does not.
+//! `cargo xtask trunk-hook`: adds the guides, the interpreter and the manual to the site that trunk has built.
+//! `trunk build` waits for all of them, and `trunk serve` only for the guides, which are just copied.
 
-use crate::process::command;
+use crate::process::{Failure, command};
+use crate::serve::{SERVED_FLAG, add_python_and_manual};
+use crate::{bundle, files, manual, python};
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::time::Duration;
 
 /// Followed by trunk's `dist` folder.
-pub(crate) const BACKGROUND_OPTION: &str = "--after-trunk";
+const BACKGROUND_OPTION: &str = "--after-trunk";
 /// Trunk does not tell a hook which command is running. But only `trunk serve` adds the script with this placeholder.
 const RELOAD_SCRIPT_MARKER: &str = "__TRUNK_ADDRESS__";
 /// The folder in `dist` that trunk builds into. At the end it empties `dist` and moves the files there.
 const STAGING_FOLDER: &str = ".stage";
 
+pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
+    match args {
+        [option, dist] if option == BACKGROUND_OPTION => {
+            wait_until_published(dist.as_ref());
+            add_python_and_manual(root, dist.as_ref());
+        }
+        _ => add_to_staged_site(root)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
 fn trunk_folder(variable: &str) -> Result<PathBuf, String> {
-    std::env::var_os(variable).map(PathBuf::from).ok_or_else(|| "this task needs the folder of a site".into())
+    std::env::var_os(variable).map(PathBuf::from).ok_or_else(|| "only trunk can run this task".into())
 }
 
-/// The site that trunk is about to publish.
-pub(crate) struct StagedSite {
-    pub(crate) folder: PathBuf,
-    /// The text of `index.html`.
-    pub(crate) page: String,
-}
-
-impl StagedSite {
-    pub(crate) fn find() -> Result<StagedSite, String> {
-        let folder = trunk_folder("TRUNK_STAGING_DIR")?;
-        let file = folder.join("index.html");
-        let page = std::fs::read_to_string(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
-        Ok(StagedSite { folder, page })
+fn add_to_staged_site(root: &Path) -> Result<(), String> {
+    let site = trunk_folder("TRUNK_STAGING_DIR")?;
+    let index = site.join("index.html");
+    let page = files::read_text(&index)?;
+    bundle::copy_guides(root, &site)?;
+    if page.contains(RELOAD_SCRIPT_MARKER) {
+        let xtask = std::env::current_exe().map_err(|e| format!("cannot find xtask's own file: {e}"))?;
+        let mut background = command(root, xtask, &["trunk-hook", BACKGROUND_OPTION]);
+        background.arg(trunk_folder("TRUNK_DIST_DIR")?).spawn().map_err(|e| format!("cannot start xtask: {e}"))?;
+        return files::write(&index, page.replacen("<script", &format!("<script>{SERVED_FLAG}</script><script"), 1));
     }
-
-    pub(crate) fn is_served(&self) -> bool {
-        self.page.contains(RELOAD_SCRIPT_MARKER)
-    }
-
-    pub(crate) fn replace_page(&self, page: &str) -> Result<(), String> {
-        // Trunk runs its hooks at the same time, and the other must not read half a page.
-        let [temporary, file] = ["index.tmp", "index.html"].map(|name| self.folder.join(name));
-        std::fs::write(&temporary, page)
-            .and_then(|()| std::fs::rename(temporary, &file))
-            .map_err(|e| format!("cannot write {}: {e}", file.display()))
-    }
+    let interpreter = python::build(root)?;
+    interpreter.copy_to(&site)?;
+    files::write(&index, interpreter.announce(&page)?)?;
+    manual::build(root, &site)
 }
 
-/// Starts a task with [`BACKGROUND_OPTION`], and does not wait for it.
-pub(crate) fn start_in_background(root: &Path, task: &str) -> Result<(), String> {
-    let xtask = std::env::current_exe().map_err(|e| format!("cannot find xtask's own file: {e}"))?;
-    let mut background = command(root, xtask, &[task, BACKGROUND_OPTION]);
-    background.arg(trunk_folder("TRUNK_DIST_DIR")?).spawn().map(drop).map_err(|e| format!("cannot start xtask: {e}"))
-}
-
-pub(crate) fn wait_until_published(dist: &Path) {
+fn wait_until_published(dist: &Path) {
     // A build that has failed leaves the folder behind, and the previous site is still served.
     for _ in (0..50).take_while(|_| dist.join(STAGING_FOLDER).exists()) {
         std::thread::sleep(Duration::from_millis(100));

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use std::fs;
-use std::io::{BufRead, BufReader, Read};
+use std::io::Read;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -11,9 +11,13 @@ use std::time::UNIX_EPOCH;
 
 const SECRET: &str = "secret-marker";
 /// Builds a module that only exports an empty function `on_loop`.
-const BUILD_INTERPRETER: &str = r"out=target/python/wasm32-unknown-unknown/python; mkdir -p $out
+const BUILD_INTERPRETER: &str = r"out=target/clean/wasm32-unknown-unknown/python; mkdir -p $out
 printf '\0asm\1\0\0\0\1\4\1\140\0\0\3\2\1\0\7\13\1\7on_loop\0\0\12\4\1\2\0\13' > $out/lightcone_python_wasm.wasm";
 const METADATA: &str = r#"{"packages": [{"name": "rustpython-common", "manifest_path": "registry/Cargo.toml"}]}"#;
+/// The interpreter's file is named after the first four.
+const FOLDERS: &str = "core/python web/python xtask/src/python Cargo.lock static dist/.stage registry/src guides docs";
+const FILES: &str = "LICENSE-MIT LICENSE-APACHE static/licences.txt static/favicon.svg Cargo.toml CONTRIBUTING.md \
+    guides/tour.md guides/glossary.md";
 const REFCOUNT_FILE: &str = "registry/src/refcount.rs";
 
 /// A folder that looks like the project. It is removed at the end, since a failed test leaves real secrets in it.
@@ -24,17 +28,20 @@ impl Project {
     fn new(name: &str, build: &str) -> Project {
         let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let _ = fs::remove_dir_all(&root);
-        // The interpreter's file is named after the first four.
-        for folder in "core/python web/python xtask/src/python Cargo.lock static dist/.stage registry/src".split(' ') {
+        for folder in FOLDERS.split_whitespace() {
             fs::create_dir_all(root.join(folder)).expect("the temporary folder is writable");
         }
         let project = Project(root);
-        ["LICENSE-MIT", "LICENSE-APACHE", "static/licences.txt"].iter().for_each(|name| project.write(name, name));
+        FILES.split_whitespace().for_each(|name| project.write(name, name));
         let build = format!("env > environment.txt; echo \"$@\" > arguments.txt\n{build}");
         project.write("cargo", &format!("#!/bin/sh\ncase $1 in metadata) echo '{METADATA}';; build) {build};; esac"));
         project.write(REFCOUNT_FILE, "a\nconst WEAK_WIDTH: u32 = TOTAL_COUNT_WIDTH / 2;\nb");
         // This reports the wasm target as installed.
         project.write("rustc", "#!/bin/sh\necho /\n");
+        project.write(
+            "mdbook",
+            "#!/bin/sh\necho mdbook v0.5.4; [ $1 = --version ] || { mkdir book; echo > book/index.html; }",
+        );
         project
     }
 
@@ -50,6 +57,7 @@ impl Project {
     fn xtask(&self, args: &[&str]) -> Command {
         let (root, mut xtask) = (&self.0, Command::new(env!("CARGO_BIN_EXE_xtask")));
         xtask.args(args).current_dir(root).env("LIGHTCONE_LEAK_MARKER", SECRET);
+        xtask.env("LIGHTCONE_TOOLS", root.join("cache")).env_remove("CARGO_TARGET_DIR");
         xtask.env("CARGO_MANIFEST_DIR", root.join("xtask")).env("CARGO", root.join("cargo"));
         xtask.env("TRUNK_STAGING_DIR", root.join("dist/.stage")).env("TRUNK_DIST_DIR", root.join("dist"));
         xtask.env("PATH", format!("{}:{}", root.display(), std::env::var("PATH").unwrap_or_default()));
@@ -89,7 +97,9 @@ fn build_cli(script: &str) -> String {
 fn trunk_build_waits_for_the_interpreter_which_sees_no_secrets() {
     let project = Project::new("trunk-build", BUILD_INTERPRETER);
     project.write("dist/.stage/index.html", "<meta name=\"lightcone-python\">");
-    project.succeed(&["python"]);
+    project.succeed(&["trunk-hook"]);
+    assert_eq!(project.read("dist/.stage/guides/tour.txt"), "guides/tour.md");
+    assert_eq!(project.file_names("dist/.stage/manual"), ["index.html"]);
     project.assert_clean_environment();
     let name = project.file_names("dist/.stage/python").concat();
     let bytes = project.read(&format!("dist/.stage/python/{name}")).len();
@@ -100,18 +110,49 @@ fn trunk_build_waits_for_the_interpreter_which_sees_no_secrets() {
 #[test]
 fn the_interpreter_is_built_with_wider_reference_counts_or_not_at_all() {
     let project = Project::new("refcount", BUILD_INTERPRETER);
-    let copy = "target/python/rustpython-common/src/refcount.rs";
+    let copy = "target/clean/rustpython-common/src/refcount.rs";
     project.succeed(&["python", "site"]);
     assert_eq!(project.read(copy), "a\nconst WEAK_WIDTH: u32 = 1;\nb");
-    assert!(project.read("arguments.txt").contains("--config=paths=['target/python/rustpython-common']"));
+    assert!(project.read("arguments.txt").contains("--config=paths=['target/clean/rustpython-common']"));
 
     fs::File::open(project.0.join(copy)).and_then(|file| file.set_modified(UNIX_EPOCH)).expect("the file is ours");
+    project.write("core/python/lib.rs", "a change");
     project.succeed(&["python", "site"]);
     assert_eq!(fs::metadata(project.0.join(copy)).and_then(|file| file.modified()).ok(), Some(UNIX_EPOCH));
 
     project.write(REFCOUNT_FILE, "another version");
+    project.write("core/python/lib.rs", "another change");
     let output = project.xtask(&["python", "site"]).output().expect("xtask starts");
     assert!(!output.status.success() && String::from_utf8_lossy(&output.stderr).contains("has no line"), "{output:?}");
+}
+
+#[test]
+fn the_interpreter_is_compiled_again_only_if_its_sources_or_settings_change() {
+    let project = Project::new("interpreter-cache", &format!("echo >> builds.txt\n{BUILD_INTERPRETER}"));
+    for (changed, builds) in [("", 1), ("guides/tour.md", 1), ("core/python/lib.rs", 2), ("Cargo.toml", 3)] {
+        if !changed.is_empty() {
+            project.write(changed, "a change");
+        }
+        project.succeed(&["python", "site"]);
+        assert_eq!(project.read("builds.txt").len(), builds, "{changed}");
+    }
+}
+
+#[test]
+fn a_new_clone_starts_with_the_third_party_crates_and_none_of_ours() {
+    let build = r#"deps=target/clean/wasm32-unknown-unknown/python/deps; ls $deps > found.txt; mkdir -p $deps
+report() { touch $deps/$2; echo "{\"package_id\": \"$1\", \"filenames\": [\"$deps/$2\"]}"; }
+report registry+index#libc@1 liblibc-00000000000000aa.rlib
+report path+file:///core#lightcone-python@1 liblightcone_python-00000000000000bb.rlib
+report path+file:///core#unicode_names2@1 libunicode_names2-00000000000000cc.rlib
+touch $deps/libunused-00000000000000dd.rlib"#;
+    let project = Project::new("crate-cache", &format!("{build}\n{BUILD_INTERPRETER}"));
+    project.succeed(&["python", "site"]);
+    assert_eq!(project.read("found.txt"), "");
+    fs::remove_dir_all(project.0.join("target")).expect("the folder is ours");
+    project.write("core/python/lib.rs", "a change");
+    project.succeed(&["python", "site"]);
+    assert_eq!(project.read("found.txt"), "liblibc-00000000000000aa.rlib\nlibunicode_names2-00000000000000cc.rlib\n");
 }
 
 #[test]
@@ -119,7 +160,8 @@ fn trunk_serve_adds_the_interpreter_later() {
     // The build waits for a line on its standard input.
     let project = Project::new("trunk-serve", &format!("read line\n{BUILD_INTERPRETER}"));
     project.write("dist/.stage/index.html", "<script>__TRUNK_ADDRESS__</script>");
-    let mut hook = project.xtask(&["python"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
+    let mut hook =
+        project.xtask(&["trunk-hook"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
     let (input, output) = (hook.stdin.take(), hook.stdout.take().expect("it is piped"));
     assert!(hook.wait().is_ok_and(|status| status.success()));
     assert!(project.read("dist/.stage/index.html").starts_with("<script>window.lightconeServed = true;</script>"));
@@ -127,8 +169,8 @@ fn trunk_serve_adds_the_interpreter_later() {
 
     fs::remove_dir_all(project.0.join("dist/.stage")).expect("the folder is ours");
     drop(input);
-    let last_line = BufReader::new(output).lines().map_while(Result::ok).last();
-    assert_eq!(last_line.as_deref(), Some("The Python interpreter is ready."));
+    let printed = std::io::read_to_string(output).expect("it prints text");
+    assert!(printed.contains("The Python interpreter is ready.") && printed.contains("The manual is ready."));
     assert!(matches!(&project.file_names("dist/python")[..], [name] if name.ends_with(".wasm")));
 }
 

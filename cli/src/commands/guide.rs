@@ -4,6 +4,7 @@ use crate::input::read_text;
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{Failure, escape_controls, file_error, input_error, warn};
 use lightcone_core::base::format::pluralize;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::language::{Answer, StepCommand};
 use lightcone_guides::{Guide, GuideError, LocatedCommand, check_guide, dry_run, link_packing};
 use std::path::{Path, PathBuf};
@@ -53,12 +54,12 @@ pub(super) fn read_and_check(path: &Path) -> Result<(Guide, Vec<Option<Answer>>)
         input_error(last)
     };
     let text = read_text(path)?;
-    let written = Guide::parse(&text).map_err(report)?;
-    let errors = match dry_run(&written) {
+    let written = Guide::parse(BUILT_IN, &text).map_err(report)?;
+    let errors = match dry_run(BUILT_IN, &written) {
         Ok(answers) => return Ok((written, answers)),
         Err(errors) => errors,
     };
-    let guide = check_guide(&text).map_err(report)?;
+    let guide = check_guide(BUILT_IN, &text).map_err(report)?;
     let mut changed = commands(&guide).zip(commands(&written)).filter(|(new, old)| new != old).peekable();
     if changed.peek().is_none() {
         return Err(report(errors));
@@ -69,7 +70,7 @@ pub(super) fn read_and_check(path: &Path) -> Result<(Guide, Vec<Option<Answer>>)
             warn(format!("{}:{line}: {reason}, so it loads {name}", path.display()));
         }
     }
-    let answers = dry_run(&guide).map_err(report)?;
+    let answers = dry_run(BUILT_IN, &guide).map_err(report)?;
     Ok((guide, answers))
 }
 

@@ -1,6 +1,7 @@
 //! `lightcone guide` and `lightcone grade`.
 
 use crate::common::{lightcone, stderr, stdout, temp_file, temp_path, xlsx_workbook, zip_archive};
+use lightcone_core::labs::BUILT_IN;
 use lightcone_core::trace::{ActionTime, PlannedAction};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::task::DiagramSelection;
@@ -14,7 +15,7 @@ const SOLUTION: [&str; 2] = ["crash P1", "crash P3"];
 
 /// The answer file for a run with these console commands.
 fn answer_file(name: &str, lines: &[&str]) -> String {
-    let guide = check_guide(ASSIGNMENT).expect("an assignment");
+    let guide = check_guide(BUILT_IN, ASSIGNMENT).expect("an assignment");
     let mut scenario = guide.steps[0].start.clone().expect("the scenario is valid");
     for line in lines {
         scenario.acts.push(PlannedAction { when: ActionTime::At(1_000), act: scenario.read_line(line).expect(line) });
@@ -196,7 +197,7 @@ fn a_slow_replay_times_out_and_grading_continues() {
 
 #[test]
 fn verifying_a_solution_caps_its_end_time() {
-    let guide = check_guide(ASSIGNMENT).expect("an assignment");
+    let guide = check_guide(BUILT_IN, ASSIGNMENT).expect("an assignment");
     let verify = |json: &str| AnswerFile::parse(json).expect("an answer").verify(&guide).remove(0).expect("a solution");
     let mut solution = verify(&answer_file("A", &SOLUTION));
     solution.scenario.until_us = lightcone_core::spec::TIME_US_MAX;
@@ -209,7 +210,7 @@ fn the_link_to_an_assignment_has_no_solutions_or_notes() {
     let link = stdout(&lightcone(&["guide", &temp_file("task.md", ASSIGNMENT), "--link", "site/"]));
     let packed = link.strip_prefix("site/#guide=z-").and_then(|rest| rest.strip_suffix(".1\n")).expect(&link);
     let handout = link_packing::unpack(packed).expect("a text");
-    assert!(handout.ends_with("points: 5\n```\n") && check_guide(&handout).is_ok(), "{handout}");
+    assert!(handout.ends_with("points: 5\n```\n") && check_guide(BUILT_IN, &handout).is_ok(), "{handout}");
 }
 
 #[test]

@@ -11,6 +11,8 @@ mod exercise;
 mod explore;
 mod export;
 mod files;
+#[cfg(feature = "python")]
+mod grading;
 mod history;
 mod import;
 mod import_figure;
@@ -31,3 +33,5 @@ mod terminal;
 #[cfg(feature = "python")]
 mod testing;
 mod user_names;
+#[cfg(feature = "python")]
+mod watchdog;

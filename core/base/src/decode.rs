@@ -124,6 +124,3 @@ impl Decoder {
 fn gzip_error(_: std::io::Error) -> String {
     "this gzip file is damaged or incomplete".into()
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,11 +1,59 @@
 //! A memory trace held in memory.
 
-use super::{Access, DineroEscape};
-
 /// Maximum number of processors in a trace; more than any real bus has.
 pub const PROCESSORS_MAX: usize = 64;
 /// Maximum number of accesses held in memory.
 pub const ACCESSES_MAX: usize = 1_000_000;
+
+/// A memory access.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Access {
+    /// The processor, counted from 0.
+    pub processor: usize,
+    pub write: bool,
+    pub address: u64,
+    /// Set if this is neither a read nor a write.
+    pub escape: Option<DineroEscape>,
+}
+
+/// An escape record of a Dinero trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DineroEscape {
+    /// Label 3, an access of unknown type: it loads the line like a read, but is not counted as one.
+    Misc,
+    /// Label 4: the processor's cache writes its dirty lines back and becomes empty.
+    Flush,
+}
+
+impl Access {
+    /// What the processor does, such as "reads 0x40".
+    pub fn action(self) -> String {
+        let verb = match self.escape {
+            Some(DineroEscape::Flush) => return "flushes its cache".into(),
+            Some(DineroEscape::Misc) => "touches",
+            None if self.write => "writes",
+            None => "reads",
+        };
+        format!("{verb} {:#x}", self.address)
+    }
+
+    /// Its label in a trace file.
+    fn label(self) -> &'static str {
+        match self.escape {
+            Some(DineroEscape::Flush) => "flush",
+            Some(DineroEscape::Misc) => "misc",
+            None if self.write => "w",
+            None => "r",
+        }
+    }
+}
+
+/// Parses a hexadecimal address of at most 64 bits, with or without `0x`.
+pub fn parse_hex_address(text: &str) -> Option<u64> {
+    let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text);
+    // `from_str_radix` would accept a sign.
+    digits.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u64::from_str_radix(digits, 16).ok()).flatten()
+}
 
 /// A compact list of accesses: ten bytes each.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,32 +5,22 @@
 //! invalidates the other copies without fetching data. [`CoherenceProtocol`] lists the variants, and [`Supplier`] selects the
 //! source of clean lines.
 //!
-//! The simulated bus and the trace analysis share the same [`lookup_transition`], [`Cache`] and [`Counters`].
+//! The simulated bus and `lightcone-memory-trace` share the same [`lookup_transition`], [`Cache`] and [`Counters`].
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod access_table;
 mod accesses;
-mod analysis;
 mod cache;
 mod compat;
 mod counters;
-mod generate;
 mod snooping_bus;
-mod trace_file;
-mod trace_parser;
 mod transitions;
 
 pub use access_table::{AccessRow, access_table, describe_eviction};
-pub use accesses::{ACCESSES_MAX, AccessList, PROCESSORS_MAX};
-pub use analysis::{
-    AccessDetails, AccessFilter, AccessKind, AccessOutcome, LineStats, MissCause, TraceAnalysis, WordAccessCounts,
-};
+pub use accesses::{ACCESSES_MAX, Access, AccessList, DineroEscape, PROCESSORS_MAX, parse_hex_address};
 pub use cache::{Cache, CacheConfig, CacheGeometry, CacheSlot, LINES_MAX, SIZE_BYTES_MAX};
 pub use counters::{Counters, DataSource};
-pub use generate::{SharingPattern, TraceGenerator};
 pub use snooping_bus::{BusOutcome, CachedLine, SnoopingBus};
-pub use trace_file::{TraceError, TraceFile};
-pub use trace_parser::{Access, DineroEscape, LINE_BYTES_MAX, TraceLineError, TraceReader, parse_hex_address};
 pub use transitions::{
     CacheAction, CoherenceConfig, CoherenceProtocol, PROTOCOLS, SUPPLIERS, Supplier, Transition, WRITE_POLICIES,
     config_from_names, lookup_transition, supplies_line,
@@ -196,6 +186,3 @@ impl Transaction {
         matches!(self, Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue)
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -113,7 +113,7 @@ impl SnoopingBus {
     }
 
     /// Evicts every line of a cache, and returns the lines with the states they had.
-    pub(super) fn flush(&mut self, processor: usize) -> Vec<(u64, LineState)> {
+    pub fn flush(&mut self, processor: usize) -> Vec<(u64, LineState)> {
         (0..self.caches[processor].slot_count()).filter_map(|slot| self.evict(processor, slot)).collect()
     }
 

@@ -13,7 +13,7 @@ use crate::{
 use lightcone_base::ids::{NodeId, RecordId};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_log_import::Execution;
+use lightcone_execution::Execution;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{RecordKind, Trace};
 use std::ops::Range;

@@ -12,7 +12,7 @@ use super::tooltips;
 use animation::Animation;
 use lightcone_consistency::{History, describe_operation};
 use lightcone_engine::Run;
-use lightcone_log_import::{ClockKind, Execution};
+use lightcone_execution::{ClockKind, Execution};
 use lightcone_trace::{NONE, RecordId};
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -6,13 +6,13 @@ mod layout;
 mod network;
 mod symbols;
 
-pub use layout::nearest_free_position;
+pub use layout::{height_in_pane, lay_out_nodes, nearest_free_position, voronoi_cells};
 pub use network::{describe_network, format_delay, parse_delay};
 pub use symbols::{MessageMarker, TimerArc, badge_symbol, message_symbol};
 
 use crate::drawing::{Drawing, Font, join_parts, largest};
 use crate::geometry::{LabelPlacer, NodeBox, lerp, message_path};
-use layout::{NodeSizes, badge_candidates, height_in_pane, label_candidates, lay_out_nodes};
+use layout::{NodeSizes, badge_candidates, label_candidates};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::millis_text;
 use lightcone_diagram::DiagramIndex;

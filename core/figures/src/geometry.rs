@@ -13,7 +13,6 @@ const LABEL_MARGIN_PX: f32 = 1.0;
 
 /// The box of a node, whose ends are round.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NodeBox {
     /// The centre.
     pub centre: Point,
@@ -97,7 +96,7 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
 }
 
 /// The path of messages from `a` to `b`, offset to the right.
-pub(crate) fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
+pub fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
     let total = distance(a.centre, b.centre).max(0.001);
     let (ux, uy) = direction(a.centre, b.centre);
     let edge = |node: &NodeBox| {

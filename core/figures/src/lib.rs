@@ -18,8 +18,6 @@ mod ring;
 pub mod slides;
 mod steps;
 mod table;
-#[cfg(test)]
-mod tests;
 mod view;
 
 pub use caches::draw_cache_cards;

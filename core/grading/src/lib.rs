@@ -5,8 +5,6 @@
 
 mod failure;
 mod report;
-#[cfg(test)]
-mod tests;
 
 pub use report::{FailingRun, TestReport, TestResult, TestStatus};
 
@@ -146,6 +144,12 @@ impl TestRunner {
     /// Sets the number of runs that minimising a failing run may take.
     pub fn with_shrink_budget(self, runs: u32) -> TestRunner {
         TestRunner { shrink_budget: runs, ..self }
+    }
+
+    /// Shortens each search to this many runs, for a quicker but weaker verdict.
+    pub fn with_run_limit(mut self, runs: u32) -> TestRunner {
+        self.report.tests.iter_mut().for_each(|test| test.max_runs = test.max_runs.min(runs));
+        self
     }
 
     /// The results so far.

@@ -1,9 +1,6 @@
 //! Vector clocks as programming languages print them: maps, lists of pairs, and lists or tuples of numbers.
 
 pub(super) mod columns;
-mod vector;
-
-pub use vector::VectorClock;
 
 use lightcone_base::decode::truncate_to_bytes;
 use std::borrow::Cow;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 /// The groups of an expression.
 pub(super) const HOST: &str = "host";
-pub(super) const CLOCK: &str = "clock";
+pub(super) const CLOCK: &str = lightcone_execution::CLOCK_FIELD;
 pub(super) const EVENT: &str = "event";
 pub(super) const SEND: &str = "send";
 pub(super) const RECEIVE: &str = "receive";

@@ -14,36 +14,30 @@ mod clock;
 mod clockless;
 mod compat;
 mod corrections;
-mod diff;
-mod execution;
 mod field_names;
 mod format;
-mod happened_before;
 mod import;
 mod maelstrom_store;
 mod matches;
-mod messages;
-mod pattern;
 mod read;
 mod regex;
-mod search;
 mod shiviz_file;
+mod validation;
 mod version_vectors;
 
-pub use clock::VectorClock;
-pub use clockless::{Band, BandTone, EventOrder, InferredMessage, ProcessChoice, ProcessRule};
+pub use clockless::{ProcessChoice, ProcessRule};
 pub use corrections::{Corrections, LinePart};
-pub use execution::{ClockKind, Execution, LogEvent, Warning};
 pub use field_names::has_json_events;
 pub use format::{
     EVENT_FIRST, GOVECTOR, LineTemplate, LogFormat, ONE_LINE, describe_unknown_log, suggested_expression,
 };
-pub use happened_before::{PAIRS_EVENTS_MAX, PairCounts, Relation};
 pub use import::{ImportedLog, Piece, PreviewLine, Reading, import_log};
+pub use lightcone_execution::{
+    Band, BandTone, ClockKind, EventOrder, EventPlacement, Execution, InferredMessage, LogEvent, PAIRS_EVENTS_MAX,
+    PATTERN_LANES_MAX, PairCounts, Relation, VectorClock, Warning,
+};
 pub use maelstrom_store::MaelstromTest;
 pub use matches::{ExecutionMatches, LogMatches, UNMATCHED};
-pub use messages::EventPlacement;
-pub use pattern::PATTERN_LANES_MAX;
 pub use read::{ClocklessOptions, read_without_clocks};
 pub use read::{ParsedLog, has_spans, is_json_event, read_log, read_matches, read_split_log, read_with_format};
 pub use regex::{EXPRESSION_BYTES_MAX, LogParser, Regex, is_log_expression, validated_group_names};

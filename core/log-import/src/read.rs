@@ -16,13 +16,12 @@ pub use spans::has_spans;
 
 use self::builder::{ExecutionBuilder, RawEvent};
 use super::clockless::{ProcessChoice, ProcessRule};
-use super::execution::Execution;
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
 use super::format::{LogFormat, parse_separator};
 use super::matches::{ExecutionMatches, LogMatches};
 use super::regex::{LogParser, Regex};
-use crate::execution::ClockKind;
 use lightcone_base::format::{shorten, with_thousands};
+use lightcone_execution::{ClockKind, Execution};
 use std::collections::BTreeMap;
 
 /// A parsed log.

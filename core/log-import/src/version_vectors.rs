@@ -1,10 +1,9 @@
 //! Clocks that count only writes or multicasts. Receiving one does not advance a process's own entry, so equal clocks
 //! do not mean the same event. The arrows come from the logged clocks, and the order from the arrows.
 
-use crate::clock::VectorClock;
 use crate::clockless::Action;
-use crate::execution::{ClockKind, Execution, LogEvent, Warning};
 use crate::field_names::CLOCK;
+use lightcone_execution::{Execution, LogEvent, VectorClock, Warning};
 use std::collections::BTreeMap;
 
 /// The event that gave a host's own entry each value.
@@ -31,120 +30,107 @@ impl ReceiveCounts {
     }
 }
 
-impl Execution {
-    /// Whether the logged clocks count only writes. Each event then has its clock in the field `clock`, and
-    /// [`LogEvent::clock`] is computed from the arrows.
-    pub fn has_version_vectors(&self) -> bool {
-        let is_vector = |(name, value): &(String, String)| name == CLOCK && value.starts_with('(');
-        self.clocks == ClockKind::Messages
-            && self.events.first().is_some_and(|event| event.fields.iter().any(is_vector))
-    }
-
-    pub(crate) fn counts_only_writes(&self) -> bool {
-        let mut last: Vec<Option<&LogEvent>> = vec![None; self.hosts.len()];
-        let mut counts = ReceiveCounts::default();
-        for event in &self.events {
-            let previous = last[event.host as usize].replace(event);
-            let grows = |host: u32| event.entry(host) > previous.map_or(0, |previous| previous.entry(host));
-            if event.clock.iter().any(|(host, _)| host != event.host && grows(host)) {
-                counts.add(grows(event.host), &event.text);
-            }
+pub(crate) fn counts_only_writes(execution: &Execution) -> bool {
+    let mut last: Vec<Option<&LogEvent>> = vec![None; execution.hosts.len()];
+    let mut counts = ReceiveCounts::default();
+    for event in &execution.events {
+        let previous = last[event.host as usize].replace(event);
+        let grows = |host: u32| event.entry(host) > previous.map_or(0, |previous| previous.entry(host));
+        if event.clock.iter().any(|(host, _)| host != event.host && grows(host)) {
+            counts.add(grows(event.host), &event.text);
         }
-        counts.are_mostly_silent()
     }
+    counts.are_mostly_silent()
+}
 
-    fn find_writes(&mut self) -> Writes {
-        let (mut writes, mut counts) = (Writes::new(), vec![0; self.hosts.len()]);
-        for (n, event) in (0..).zip(&self.events) {
-            let (own, count) = (event.own_entry(), &mut counts[event.host as usize]);
-            if own.saturating_sub(*count) > 1 {
-                let name = &self.hosts[event.host as usize];
-                self.gaps.push(Warning::new(event.line, &format!("{name}'s own entry jumps from {count} to {own}")));
-            }
-            if own > *count {
-                *count = own;
-                writes.insert((event.host, own), n);
-            }
+fn find_writes(execution: &mut Execution) -> Writes {
+    let (mut writes, mut counts) = (Writes::new(), vec![0; execution.hosts.len()]);
+    for (n, event) in (0..).zip(&execution.events) {
+        let (own, count) = (event.own_entry(), &mut counts[event.host as usize]);
+        if own.saturating_sub(*count) > 1 {
+            let name = &execution.hosts[event.host as usize];
+            execution.gaps.push(Warning::new(event.line, &format!("{name}'s own entry jumps from {count} to {own}")));
         }
-        writes
+        if own > *count {
+            *count = own;
+            writes.insert((event.host, own), n);
+        }
     }
+    writes
+}
 
-    /// Joins each write to the events that learn of it, and reports wrong clocks.
-    pub(crate) fn match_writes(&mut self) {
-        let writes = self.find_writes();
-        let clock_of = |n: &u32| &self.events[*n as usize].clock;
-        let is_stamp = |event: &LogEvent| {
-            event.clock.iter().filter_map(|write| writes.get(&write)).any(|n| *clock_of(n) == event.clock)
+/// Joins each write to the events that learn of it, and reports wrong clocks.
+pub(crate) fn match_writes(execution: &mut Execution) {
+    let writes = find_writes(execution);
+    let clock_of = |n: &u32| &execution.events[*n as usize].clock;
+    let is_stamp = |event: &LogEvent| {
+        event.clock.iter().filter_map(|write| writes.get(&write)).any(|n| *clock_of(n) == event.clock)
+    };
+    // A program may print the message's clock instead of its own.
+
+    let prints_stamps =
+        execution.events.iter().filter(|event| Action::of(&event.text) == Some(Action::Deliver)).all(is_stamp);
+    let mut states = vec![BTreeMap::<u32, u64>::new(); execution.hosts.len()];
+    for (n, event) in (0..).zip(&execution.events) {
+        let state = &mut states[event.host as usize];
+        let known = |host: u32| state.get(&host).copied().unwrap_or(0);
+        let news =
+            Vec::from_iter(event.clock.iter().filter(|(host, entry)| *host != event.host && *entry > known(*host)));
+        let sources = Vec::from_iter(news.iter().filter_map(|write| Some((*write, *writes.get(write)?))));
+        let is_implied = |((host, entry), source): &((u32, u64), u32)| {
+            sources.iter().any(|(_, other)| other != source && clock_of(other).entry(*host) >= *entry)
         };
-        // A program may print the message's clock instead of its own.
-
-        let prints_stamps =
-            self.events.iter().filter(|event| Action::of(&event.text) == Some(Action::Deliver)).all(is_stamp);
-        let mut states = vec![BTreeMap::<u32, u64>::new(); self.hosts.len()];
-        for (n, event) in (0..).zip(&self.events) {
-            let state = &mut states[event.host as usize];
-            let known = |host: u32| state.get(&host).copied().unwrap_or(0);
-            let news =
-                Vec::from_iter(event.clock.iter().filter(|(host, entry)| *host != event.host && *entry > known(*host)));
-            let sources = Vec::from_iter(news.iter().filter_map(|write| Some((*write, *writes.get(write)?))));
-            let is_implied = |((host, entry), source): &((u32, u64), u32)| {
-                sources.iter().any(|(_, other)| other != source && clock_of(other).entry(*host) >= *entry)
-            };
-            self.messages.extend(sources.iter().filter(|source| !is_implied(source)).map(|(_, source)| (*source, n)));
-            let is_write = writes.get(&(event.host, event.own_entry())) == Some(&n);
-            let is_own_clock = is_write || !(prints_stamps && is_stamp(event) || event.clock.is_empty());
-            let fallen = state.iter().find(|(host, entry)| is_own_clock && event.entry(**host) < **entry);
-            let error = match fallen {
-                Some((host, entry)) => {
-                    let (name, other) = (&self.hosts[event.host as usize], &self.hosts[*host as usize]);
-                    Some(format!("{name}'s entry for {other} falls below its previous value of {entry}"))
-                }
-                None => news.iter().find_map(|write| self.check_write(event, *write, &writes, &known)),
-            };
-            self.impossible.extend(error.map(|error| Warning::new(event.line, &error)));
-            for (host, entry) in event.clock.iter() {
-                state.entry(host).and_modify(|known| *known = entry.max(*known)).or_insert(entry);
+        execution.messages.extend(sources.iter().filter(|source| !is_implied(source)).map(|(_, source)| (*source, n)));
+        let is_write = writes.get(&(event.host, event.own_entry())) == Some(&n);
+        let is_own_clock = is_write || !(prints_stamps && is_stamp(event) || event.clock.is_empty());
+        let fallen = state.iter().find(|(host, entry)| is_own_clock && event.entry(**host) < **entry);
+        let error = match fallen {
+            Some((host, entry)) => {
+                let (name, other) = (&execution.hosts[event.host as usize], &execution.hosts[*host as usize]);
+                Some(format!("{name}'s entry for {other} falls below its previous value of {entry}"))
             }
-        }
-        for event in &mut self.events {
-            let logged = (CLOCK.to_string(), format_clock(&event.clock, self.hosts.len()));
-            event.fields = std::iter::once(logged).chain(std::mem::take(&mut event.fields)).collect();
+            None => news.iter().find_map(|write| check_write(execution, event, *write, &writes, &known)),
+        };
+        execution.impossible.extend(error.map(|error| Warning::new(event.line, &error)));
+        for (host, entry) in event.clock.iter() {
+            state.entry(host).and_modify(|known| *known = entry.max(*known)).or_insert(entry);
         }
     }
+    for event in &mut execution.events {
+        let logged = (CLOCK.to_string(), format_clock(&event.clock, execution.hosts.len()));
+        event.fields = std::iter::once(logged).chain(std::mem::take(&mut event.fields)).collect();
+    }
+}
 
-    /// What is wrong with an event that learns of a write. `known` gives the entries before the event.
-    fn check_write(
-        &self,
-        event: &LogEvent,
-        (writer, number): (u32, u64),
-        writes: &Writes,
-        known: &dyn Fn(u32) -> u64,
-    ) -> Option<String> {
-        let name = |host: u32| &self.hosts[host as usize];
-        let Some(write) = writes.get(&(writer, number)).map(|n| &self.events[*n as usize]) else {
-            return Some(format!(
-                "the entry for {0} is {number}, but {0}'s own entry never has that value",
-                name(writer)
-            ));
-        };
-        let action = Action::of(&event.text);
-        if action.is_some_and(Action::is_incoming) && event.own_entry() > known(event.host) {
-            return Some(format!(
-                "{}'s own entry grows on a receive, but elsewhere only on writes and sends",
-                name(event.host)
-            ));
-        }
-        // Merging clocks hides a delivery that comes too early, so compare with the clock before it.
-        let seen = |host: u32| if action == Some(Action::Deliver) { known(host) } else { event.entry(host) };
-        let mut needed = write.clock.iter().map(|(host, entry)| (host, entry - u64::from(host == writer)));
-        let (host, entry) = needed.find(|(host, entry)| seen(*host) < *entry)?;
-        Some(format!(
-            "update {number} of {} depends on update {entry} of {}, which {} has not logged yet",
-            name(writer),
-            name(host),
+/// What is wrong with an event that learns of a write. `known` gives the entries before the event.
+fn check_write(
+    execution: &Execution,
+    event: &LogEvent,
+    (writer, number): (u32, u64),
+    writes: &Writes,
+    known: &dyn Fn(u32) -> u64,
+) -> Option<String> {
+    let name = |host: u32| &execution.hosts[host as usize];
+    let Some(write) = writes.get(&(writer, number)).map(|n| &execution.events[*n as usize]) else {
+        return Some(format!("the entry for {0} is {number}, but {0}'s own entry never has that value", name(writer)));
+    };
+    let action = Action::of(&event.text);
+    if action.is_some_and(Action::is_incoming) && event.own_entry() > known(event.host) {
+        return Some(format!(
+            "{}'s own entry grows on a receive, but elsewhere only on writes and sends",
             name(event.host)
-        ))
+        ));
     }
+    // Merging clocks hides a delivery that comes too early, so compare with the clock before it.
+    let seen = |host: u32| if action == Some(Action::Deliver) { known(host) } else { event.entry(host) };
+    let mut needed = write.clock.iter().map(|(host, entry)| (host, entry - u64::from(host == writer)));
+    let (host, entry) = needed.find(|(host, entry)| seen(*host) < *entry)?;
+    Some(format!(
+        "update {number} of {} depends on update {entry} of {}, which {} has not logged yet",
+        name(writer),
+        name(host),
+        name(event.host)
+    ))
 }
 
 fn format_clock(clock: &VectorClock, host_count: usize) -> String {

@@ -5,7 +5,7 @@ use super::erased::DynProtocol;
 use super::{Context, Presentation, ScriptProfile};
 use lightcone_base::json::InputError;
 use lightcone_coherence::{AccessList, CacheConfig};
-use lightcone_log_import::Execution;
+use lightcone_execution::Execution;
 use lightcone_spec::{ExampleProgram, LabSpec, ProgramError, Setup, Values};
 use std::fmt;
 use std::marker::PhantomData;

@@ -62,7 +62,7 @@ fn increment(counter: &AtomicU32) {
     counter.store(counter.load(Relaxed).wrapping_add(1), Relaxed);
 }
 
-pub(crate) fn record_progress() {
+pub fn record_progress() {
     increment(&activity().progress);
 }
 
@@ -74,7 +74,7 @@ pub(crate) fn record_line(line: u32) {
 
 /// Starts or stops the clock, and returns whether it was running. Importing a library module is slow only the first
 /// time, so it must not count.
-pub(crate) fn set_clock_running(is_running: bool) -> bool {
+pub fn set_clock_running(is_running: bool) -> bool {
     let period = &activity().period;
     let was_running = period.load(Relaxed) % 2 == 1;
     if was_running != is_running {
@@ -84,9 +84,9 @@ pub(crate) fn set_clock_running(is_running: bool) -> bool {
 }
 
 /// Watches a call until it is dropped.
-pub(crate) struct CallGuard;
+pub struct CallGuard;
 
-pub(crate) fn watch_call() -> CallGuard {
+pub fn watch_call() -> CallGuard {
     record_line(0);
     set_clock_running(true);
     allocator::start_metering();
@@ -124,7 +124,8 @@ impl CallTimer {
         self.call_ms
     }
 
-    fn advance(&mut self, activity: &Activity, elapsed_ms: u64) -> Option<StopReason> {
+    /// Like [`CallTimer::poll`], but returns the limit that is exceeded.
+    pub fn advance(&mut self, activity: &Activity, elapsed_ms: u64) -> Option<StopReason> {
         let (period, progress) = (activity.period.load(Relaxed), activity.progress.load(Relaxed));
         let is_same_call = period == self.period && period % 2 == 1;
         let call_ms = if is_same_call { self.call_ms + elapsed_ms } else { 0 };
@@ -135,31 +136,5 @@ impl CallTimer {
         } else {
             (call_ms >= CALL_SECONDS_MAX * 1_000).then_some(StopReason::CallTime)
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The second in which a call is stopped, if `each_second` happens between polls.
-    fn stopped_at(each_second: impl Fn()) -> Option<(u64, StopReason)> {
-        let (_watch, mut timer) = (watch_call(), CallTimer::default());
-        (0..100).find_map(|second| {
-            each_second();
-            Some((second, timer.advance(activity(), 1_000)?))
-        })
-    }
-
-    #[test]
-    fn an_operation_has_less_time_than_a_call_that_makes_progress() {
-        assert_eq!(stopped_at(|| {}), Some((3, StopReason::OperationTime)));
-        assert_eq!(stopped_at(record_progress), Some((30, StopReason::CallTime)));
-    }
-
-    #[test]
-    fn idle_time_and_many_short_calls_do_not_add_up() {
-        assert_eq!(stopped_at(|| _ = set_clock_running(false)), None);
-        assert_eq!(stopped_at(|| _ = (set_clock_running(false), set_clock_running(true))), None);
     }
 }

@@ -6,8 +6,6 @@
 mod commands;
 mod complete;
 mod sequence;
-#[cfg(test)]
-mod tests;
 mod tokenize;
 mod write;
 

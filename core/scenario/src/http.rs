@@ -261,6 +261,3 @@ fn percent_decode(text: &str, plus_is_space: bool, location: &str) -> Result<Str
     let to_error = |_| InputError::new(location, format!("{text} does not decode to valid UTF-8"));
     String::from_utf8(bytes).map_err(to_error)
 }
-
-#[cfg(test)]
-mod tests;

@@ -4,7 +4,7 @@
 //! and [`console`] lines are all parsed against a [`ParseContext`] into the same [`Action`]s. Invalid input never
 //! panics: it gives a one-sentence error with a path or column.
 //!
-//! This crate depends on neither the engine nor the labs. Callers pass in the list of labs.
+//! This crate depends on neither the engine nor the labs. Callers pass in the [`Labs`].
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod actions;
@@ -12,6 +12,7 @@ mod annotations;
 mod compat;
 pub mod console;
 pub mod http;
+mod labs;
 mod local_messages;
 mod setup;
 mod steps;
@@ -19,6 +20,7 @@ mod suggest;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action};
 pub use annotations::{EventKey, check_name};
+pub use labs::Labs;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use steps::Step;
 

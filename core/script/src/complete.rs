@@ -9,7 +9,7 @@ use crate::vocabulary::{KEYWORDS, literal};
 use crate::words::{Commas, Fragment, Word};
 use lightcone_engine::Run;
 use lightcone_scenario::console::{self, Completion};
-use lightcone_scenario::{ParseContext, Scenario};
+use lightcone_scenario::{Labs, ParseContext, Scenario};
 use lightcone_spec::ParamType;
 
 /// Records that are simulated to find the messages in transit.
@@ -25,7 +25,7 @@ struct Completer<'a> {
 }
 
 /// Completions for the caret at a byte offset. Their `from` counts from the start of the text.
-pub fn complete(text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Completion> {
+pub fn complete(labs: Labs, text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Completion> {
     let head = &text[..text.floor_char_boundary(caret)];
     let line_start = head.rfind('\n').map_or(0, |end| end + 1);
     let word_start = head.trim_end_matches(|c: char| !c.is_whitespace() && !",;:".contains(c)).len();
@@ -34,8 +34,8 @@ pub fn complete(text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Co
         lines(text).into_iter().partition(|line| (line_start..=head.len()).contains(&line.whole.offset));
     let line = Fragment { offset: line_start, ..Fragment::of(&head[line_start..]) }.skip(0);
     let kind = current.first().filter(|_| word_start > line.offset).map_or(LineKind::Body, |line| line.kind);
-    match (kind, Script::without_statements(&others, previous)) {
-        (LineKind::Header("lab"), _) => lab_ids().into_iter().for_each(|id| completer.offer(id, "")),
+    match (kind, Script::without_statements(labs, &others, previous)) {
+        (LineKind::Header("lab"), _) => lab_ids(labs).into_iter().for_each(|id| completer.offer(id, "")),
         (LineKind::Header("set"), Ok(script)) => completer.complete_setting(&script.scenario),
         (LineKind::Header("break"), Ok(script)) => {
             script.scenario.lab.spec().switches.iter().for_each(|switch| completer.offer(switch.name, switch.says))
@@ -47,14 +47,18 @@ pub fn complete(text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Co
 }
 
 /// The run just before a `receive` that follows `head`.
-fn run_before(head: &str, whole_text: &str, scenario: &Scenario) -> Option<Run> {
+fn run_before(head: &str, whole_text: &str, script: &Script) -> Option<Run> {
     let has_hold = lines(whole_text)
         .iter()
         .any(|line| line.whole.text.split([' ', ',']).any(|word| word.eq_ignore_ascii_case("hold")));
     let head = head.trim_end().trim_end_matches('&');
     let head = if head.ends_with(':') { head.rsplit_once('\n')?.0 } else { head };
-    let compiled =
-        crate::compile_script(&format!("{}\n{head}", if has_hold { "" } else { "hold" }), Some(scenario)).ok()?;
+    let compiled = crate::compile_script(
+        script.labs,
+        &format!("{}\n{head}", if has_hold { "" } else { "hold" }),
+        Some(&script.scenario),
+    )
+    .ok()?;
     let mut run = Run::new(compiled.scenario);
     run.seek_time(run.scenario().until_us, RECORDS_MAX).then_some(run)
 }
@@ -127,7 +131,7 @@ impl Completer<'_> {
                 self.offer("lose", "A held message is lost.");
             }
             [receiver, verb, ..] if message_fate(&verb.text).is_some() => {
-                let run = run_before(&self.head[..start], text, &script.scenario)?;
+                let run = run_before(&self.head[..start], text, script)?;
                 let from = command.get(2).map_or(self.head.len(), |what| what.span.start);
                 let waiting = run.in_transit_to(vocabulary.find(&receiver.value())?).into_iter().take(MESSAGES_MAX);
                 waiting.for_each(|message| self.offer_from(from, message_reference(&run, message), "In transit"));

@@ -9,6 +9,7 @@ use crate::rows::ROW_VERBS;
 use crate::source::{Line, LineKind, lines, with_keyword};
 use crate::words::find_keyword;
 use lightcone_base::decode::truncate_to_bytes;
+use lightcone_scenario::Labs;
 use lightcone_split::split_point;
 
 /// Bytes at the start of a text that decide.
@@ -27,7 +28,7 @@ pub fn title(text: &str) -> Option<&str> {
 /// Whether a text is meant as a script or in one of the other notations, even if it has mistakes.
 ///
 /// Logs also have lines such as `P1: send m1`, so without a header every line must have the form of a script's.
-pub fn is_script(text: &str) -> bool {
+pub fn is_script(labs: Labs, text: &str) -> bool {
     let mut lines = lines(truncate_to_bytes(text, HEAD_BYTES));
     if text.len() > HEAD_BYTES && lines.len() > 1 {
         // It is cut off.
@@ -43,16 +44,17 @@ pub fn is_script(text: &str) -> bool {
     let body: Vec<Line<'_>> = lines.iter().copied().filter(|line| line.kind == LineKind::Body).collect();
     !first.starts_with(['<', '{'])
         && (is_diagram_start(first)
-            || has_header(&lines)
+            || has_header(labs, &lines)
             || are_arrows(&body)
             || are_compact_rows(&body)
-            || are_rows_or_commands(&body))
+            || are_rows_or_commands(labs, &body))
 }
 
-fn has_header(lines: &[Line<'_>]) -> bool {
+fn has_header(labs: Labs, lines: &[Line<'_>]) -> bool {
     let mut leading = lines.iter().take_while(|line| line.kind != LineKind::Body);
-    let names_lab =
-        |line: &Line<'_>| line.kind == LineKind::Header("lab") && lab_ids().contains(&line.rest.text.to_lowercase());
+    let names_lab = |line: &Line<'_>| {
+        line.kind == LineKind::Header("lab") && lab_ids(labs).contains(&line.rest.text.to_lowercase())
+    };
     // Further down, `lab: mesi` is more likely to be YAML.
     leading.any(|line| names_lab(line) || ["lab", "title", "names"].contains(&line.whole.split_first().0))
         || lines.iter().any(|line| line.whole.text.starts_with("lab ") && names_lab(line))
@@ -84,8 +86,8 @@ fn are_compact_rows(body: &[Line<'_>]) -> bool {
 }
 
 #[split_point("script")]
-fn are_rows_or_commands(body: &[Line<'_>]) -> bool {
-    let Ok(Script { rows, vocabulary, .. }) = Script::without_statements(body, None) else { return false };
+fn are_rows_or_commands(labs: Labs, body: &[Line<'_>]) -> bool {
+    let Ok(Script { rows, vocabulary, .. }) = Script::without_statements(labs, body, None) else { return false };
     let has_row_verb = words(body).any(|word| find_keyword(word, ROW_VERBS).is_some());
     let is_command = |statement: &Statement| statement.command.verb != Verb::Json && statement.is_valid(&vocabulary);
     let is_script_line = |line: &Line<'_>| {
@@ -95,44 +97,4 @@ fn are_rows_or_commands(body: &[Line<'_>]) -> bool {
         read_statements(line.whole, &vocabulary).is_ok_and(|statements| statements.iter().all(is_command))
     };
     !body.is_empty() && body.iter().all(is_script_line)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::is_script;
-
-    #[test]
-    fn every_notation_is_recognised() {
-        for text in [
-            "# Week 2\nlab messy\nnonsense",
-            "C1 read x\nlab mesi",
-            "```\nA: a, send m\nB: recv m\n```",
-            "seed 3\nP1 send P5\nP5 recv P1",
-            "p0: a s1\np1: r1 NULL",
-            "participant A\nA -> B: hello",
-            "---\ntitle: Shop\n---\n%% draft\nsequenceDiagram\nalt",
-            "@startuml\nA -> B\n@enduml",
-            &"P1 send P2\n".repeat(1_000),
-        ] {
-            assert!(is_script(text), "{text}");
-        }
-    }
-
-    #[test]
-    fn logs_and_other_texts_are_not_scripts() {
-        for text in [
-            "",
-            "P1: send m1 [1,0]\nP2: recv m1 [1,1]",
-            "12:00:01 A -> B: ping\n12:00:02 B -> A: pong",
-            "100 A -> B: ping\n105 B -> A: pong",
-            "A guide starts with:\nlab: mesi",
-            "s1: up\ns2: down",
-            "node1: started\nnode2: became the leader of term 2",
-            "---\ntitle: A guide\nlab: mesi\n---\n## Step",
-            "{\nlab: mesi\n}",
-            r#"{"crash":{"node":"P1"}}"#,
-        ] {
-            assert!(!is_script(text), "{text}");
-        }
-    }
 }

@@ -14,7 +14,7 @@ use crate::source::{LineKind, fragments, lines, with_keyword};
 use crate::vocabulary::Vocabulary;
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_base::json::millis_text;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::{ActionTime, PlannedAction};
 use std::ops::Range;
 
@@ -75,10 +75,10 @@ fn set_setting(text: &str, key: &str, value: &str) -> Result<String> {
 }
 
 /// The scenario's last script, with the title, seed, settings and switches that the scenario has now.
-pub fn with_current_settings(scenario: &Scenario) -> Result<String> {
+pub fn with_current_settings(labs: Labs, scenario: &Scenario) -> Result<String> {
     let mut text = scenario.last_script().unwrap_or_default().to_string();
-    let written = Script::without_statements(&lines(&text), Some(scenario))?.scenario;
-    for (old, (keyword, value)) in header_lines(&written).into_iter().zip(header_lines(scenario)) {
+    let written = Script::without_statements(labs, &lines(&text), Some(scenario))?.scenario;
+    for (old, (keyword, value)) in header_lines(labs, &written).into_iter().zip(header_lines(labs, scenario)) {
         if old.1 != value {
             text = set_header_line(&text, keyword, &value);
         }
@@ -90,11 +90,11 @@ pub fn with_current_settings(scenario: &Scenario) -> Result<String> {
 
 /// Compiles a scenario's script again after a change of its seed, settings or switches, so that its order still holds.
 /// A scenario without a script stays as it is.
-pub fn recompile(scenario: Scenario) -> Result<Scenario> {
+pub fn recompile(labs: Labs, scenario: Scenario) -> Result<Scenario> {
     if scenario.last_script().is_none() || scenario.script().is_some() {
         return Ok(scenario);
     }
-    Ok(compile_script(&with_current_settings(&scenario)?, Some(&scenario))?.scenario)
+    Ok(compile_script(labs, &with_current_settings(labs, &scenario)?, Some(&scenario))?.scenario)
 }
 
 fn in_order(scenario: &Scenario) -> Vec<&PlannedAction> {
@@ -109,24 +109,24 @@ fn has_same_actions(a: &Scenario, b: &Scenario) -> bool {
 
 /// The script that gives exactly this run. It is the user's own if a few more lines can make it fit, and otherwise keeps
 /// its comments.
-pub fn script_of(scenario: &Scenario) -> Result<CompiledScript> {
-    if let Some(updated) = updated_script(scenario) {
+pub fn script_of(labs: Labs, scenario: &Scenario) -> Result<CompiledScript> {
+    if let Some(updated) = updated_script(labs, scenario) {
         return Ok(updated);
     }
     let old_lines = lines(scenario.last_script().unwrap_or_default());
     let comments = old_lines.iter().filter(|line| line.kind == LineKind::Comment);
-    let text: String = comments.map(|line| format!("{}\n", line.whole.text)).chain([print(scenario)]).collect();
-    compile_script(&text, Some(scenario))
+    let text: String = comments.map(|line| format!("{}\n", line.whole.text)).chain([print(labs, scenario)]).collect();
+    compile_script(labs, &text, Some(scenario))
 }
 
 /// The user's own script, if changing its settings or adding lines makes it give exactly this run.
-pub fn updated_script(scenario: &Scenario) -> Option<CompiledScript> {
+pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript> {
     scenario.last_script()?;
     let fits = |compiled: &CompiledScript| {
         has_same_actions(&compiled.scenario, scenario) && compiled.scenario.until_us == scenario.until_us
     };
-    let mut text = with_current_settings(scenario).ok()?;
-    let compiled = compile_script(&text, Some(scenario)).ok()?;
+    let mut text = with_current_settings(labs, scenario).ok()?;
+    let compiled = compile_script(labs, &text, Some(scenario)).ok()?;
     if fits(&compiled) {
         return Some(compiled);
     }
@@ -137,5 +137,5 @@ pub fn updated_script(scenario: &Scenario) -> Option<CompiledScript> {
     let added: String =
         added.map(|planned| with_time(planned.when, &write_action(&planned.act, &vocabulary)) + "\n").collect();
     text = append_line(&text, &format!("{added}until {}", millis_text(scenario.until_us)));
-    compile_script(&text, Some(scenario)).ok().filter(fits)
+    compile_script(labs, &text, Some(scenario)).ok().filter(fits)
 }

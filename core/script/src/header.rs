@@ -5,9 +5,9 @@ use crate::source::{Line, with_keyword};
 use crate::vocabulary::Vocabulary;
 use crate::words::{Commas, Fragment, Word, cite};
 use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
-use lightcone_labs::common::peers::PROCESSES_MAX;
+use lightcone_lab_common::peers::PROCESSES_MAX;
 use lightcone_protocol::Lab;
-use lightcone_scenario::{EventKey, Scenario, Step, TITLE_BYTES_MAX};
+use lightcone_scenario::{EventKey, Labs, Scenario, Step, TITLE_BYTES_MAX};
 use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,22 +68,22 @@ pub(crate) fn read_sentence(text: Fragment<'_>) -> Result<String> {
 }
 
 /// The ids that `lab` takes.
-pub(crate) fn lab_ids() -> Vec<String> {
+pub(crate) fn lab_ids(labs: Labs) -> Vec<String> {
     let ids = |lab: &'static dyn Lab| match lab.language() {
         Some(language) => language.examples.iter().map(|example| format!("{}/{}", lab.spec().id, example.id)).collect(),
         None => vec![lab.spec().id.to_string()],
     };
-    lightcone_labs::all().flat_map(ids).collect()
+    labs.all().flat_map(ids).collect()
 }
 
-fn read_lab(lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<&'static dyn Lab> {
-    let Some(text) = single_line(lines, "lab")? else { return Ok(lightcone_labs::LABS[0]) };
+fn read_lab(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<&'static dyn Lab> {
+    let Some(text) = single_line(lines, "lab")? else { return Ok(labs.native[0]) };
     let id = text.text.to_lowercase();
     let attached = previous.map(|previous| previous.lab).filter(|lab| lab.spec().id == id);
-    if let Some(lab) = attached.or_else(|| lightcone_labs::find(&id)) {
+    if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }
-    let all = lab_ids();
+    let all = lab_ids(labs);
     if all.contains(&id) {
         return text.error("this lab needs the Python interpreter, which is not available");
     }
@@ -143,8 +143,8 @@ pub(crate) fn map_keys(value: &Value, replacement: impl Fn(&str) -> Option<Strin
 }
 
 impl Header {
-    pub(crate) fn read(lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Header> {
-        let mut scenario = textbook_scenario(read_lab(lines, previous)?);
+    pub(crate) fn read(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Header> {
+        let mut scenario = textbook_scenario(read_lab(labs, lines, previous)?);
         if let Some(title) = single_line(lines, "title")? {
             if title.text.len() > TITLE_BYTES_MAX {
                 return title.error(format!("the title is longer than {TITLE_BYTES_MAX} bytes"));

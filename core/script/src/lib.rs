@@ -18,8 +18,6 @@ mod reference;
 mod rows;
 mod schedule;
 mod source;
-#[cfg(test)]
-mod tests;
 mod vocabulary;
 mod words;
 
@@ -30,7 +28,7 @@ pub use placement::Placement;
 pub use print::{action_command, print};
 pub use reference::reference;
 
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
 use std::fmt;
 use std::ops::Range;
@@ -68,14 +66,15 @@ pub struct CompiledScript {
     pub placements: Vec<Placement>,
     /// Clauses about what was ignored or refused, and about readings that were chosen.
     pub notes: Vec<String>,
+    labs: Labs,
     lookaheads: Vec<schedule::Lookahead>,
 }
 
 impl CompiledScript {
     /// Like [`compile`], for another version of this script. It is faster, the later the first change is.
     pub fn compile_edit(&self, text: &str) -> Result<CompiledScript> {
-        let previous = Some(&self.scenario);
-        notation::compile(text, previous).unwrap_or_else(|| compile_reusing(text, previous, Some(self)))
+        let (labs, previous) = (self.labs, Some(&self.scenario));
+        notation::compile(labs, text, previous).unwrap_or_else(|| compile_reusing(labs, text, previous, Some(self)))
     }
 
     /// The script. For a text in another notation, this is the equivalent one.
@@ -88,20 +87,21 @@ impl CompiledScript {
 ///
 /// `previous` is the run that the text was written for. It provides what a script cannot say: a user's program, and steps.
 #[split_point("script")]
-pub fn compile(text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
-    notation::compile(text, previous).unwrap_or_else(|| compile_script(text, previous))
+pub fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
+    notation::compile(labs, text, previous).unwrap_or_else(|| compile_script(labs, text, previous))
 }
 
-fn compile_script(text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
-    compile_reusing(text, previous, None)
+fn compile_script(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
+    compile_reusing(labs, text, previous, None)
 }
 
 fn compile_reusing(
+    labs: Labs,
     text: &str,
     previous: Option<&Scenario>,
     earlier: Option<&CompiledScript>,
 ) -> Result<CompiledScript> {
-    let mut compiled = schedule::schedule(&parse::Script::parse(text, previous)?, earlier)?;
+    let mut compiled = schedule::schedule(&parse::Script::parse(labs, text, previous)?, earlier)?;
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
         compiled.scenario.set_automatic_steps_from_us(previous.automatic_steps_from_us());

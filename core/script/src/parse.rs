@@ -8,7 +8,7 @@ use crate::source::{Line, LineKind, lines, with_keyword};
 use crate::vocabulary::{Vocabulary, usage};
 use crate::words::{Commas, Fragment, Word, find_keyword, span_of};
 use lightcone_base::format::with_thousands;
-use lightcone_scenario::{ACTIONS_MAX, EventKey, Scenario};
+use lightcone_scenario::{ACTIONS_MAX, EventKey, Labs, Scenario};
 use lightcone_trace::ActionTime;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -50,6 +50,7 @@ impl Statement {
 }
 
 pub(crate) struct Script {
+    pub(crate) labs: Labs,
     pub(crate) scenario: Scenario,
     pub(crate) vocabulary: Vocabulary,
     pub(crate) rows: Rows,
@@ -61,9 +62,9 @@ pub(crate) struct Script {
 }
 
 impl Script {
-    pub(crate) fn parse(text: &str, previous: Option<&Scenario>) -> Result<Script> {
+    pub(crate) fn parse(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<Script> {
         let lines = lines(text);
-        let mut script = Script::without_statements(&lines, previous)?;
+        let mut script = Script::without_statements(labs, &lines, previous)?;
         for line in with_keyword(&lines, "event") {
             let (event, _, name) = read_event_name(line, &script.vocabulary)?;
             script.event_names.insert(event, name.name()?);
@@ -113,11 +114,11 @@ impl Script {
     }
 
     /// Finds the settings and the processes. Mistakes in commands do not matter yet.
-    pub(crate) fn without_statements(lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Script> {
+    pub(crate) fn without_statements(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Script> {
         if let Some(excess) = lines.get(LINES_MAX) {
             return excess.whole.error(format!("a script can have at most {} lines", with_thousands(LINES_MAX as u64)));
         }
-        let mut header = Header::read(lines, previous)?;
+        let mut header = Header::read(labs, lines, previous)?;
         let rows = Rows::find(lines, &header)?;
         rows.add_processes(&mut header);
         // Where a command has its processes does not depend on how many there are.
@@ -134,6 +135,7 @@ impl Script {
         let scenario = header.finish()?;
         let vocabulary = Vocabulary::of(&scenario);
         Ok(Script {
+            labs,
             scenario,
             vocabulary,
             rows,

@@ -6,16 +6,16 @@ use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Commas, Fragment, join_words, leading_key};
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text};
-use lightcone_labs::program::Edition;
-use lightcone_scenario::{EventKey, Scenario, console};
+use lightcone_program::Edition;
+use lightcone_scenario::{EventKey, Labs, Scenario, console};
 use lightcone_spec::{Delay, Param};
 use lightcone_trace::{Action, ActionTime};
 
 /// The header lines of which a script needs at most one, with their texts. An empty text needs no line.
-pub(crate) fn header_lines(scenario: &Scenario) -> [(&'static str, String); 6] {
+pub(crate) fn header_lines(labs: Labs, scenario: &Scenario) -> [(&'static str, String); 6] {
     let one_line = |text: &str| text.replace(['\n', '\r'], " ").trim().to_string();
     [
-        ("lab", lab_reference(scenario)),
+        ("lab", lab_reference(labs, scenario)),
         ("title", one_line(&scenario.title)),
         ("subtitle", one_line(scenario.subtitle().unwrap_or_default())),
         ("seed", if scenario.seed == 1 { String::new() } else { scenario.seed.to_string() }),
@@ -25,10 +25,10 @@ pub(crate) fn header_lines(scenario: &Scenario) -> [(&'static str, String); 6] {
 }
 
 /// A user's own program has no name, and stays attached to the run.
-fn lab_reference(scenario: &Scenario) -> String {
+fn lab_reference(labs: Labs, scenario: &Scenario) -> String {
     let edition = Edition::of(scenario).map(|edition| edition.to_string()).unwrap_or_default();
     let candidates = [edition.split('@').next().unwrap_or_default(), &edition];
-    let found = candidates.into_iter().find(|id| lightcone_labs::find(id).is_some_and(|lab| lab == scenario.lab));
+    let found = candidates.into_iter().find(|id| labs.find(id).is_some_and(|lab| lab == scenario.lab));
     found.unwrap_or(scenario.lab.spec().id).into()
 }
 
@@ -127,9 +127,9 @@ pub(crate) fn with_time(time: ActionTime, command: &str) -> String {
 }
 
 /// A script in which every line has its time. It gives the same run, and so the same hash.
-pub fn print(scenario: &Scenario) -> String {
+pub fn print(labs: Labs, scenario: &Scenario) -> String {
     let (vocabulary, textbook) = (Vocabulary::of(scenario), settings(&textbook_scenario(scenario.lab)));
-    let header = header_lines(scenario).into_iter().filter(|(_, text)| !text.is_empty());
+    let header = header_lines(labs, scenario).into_iter().filter(|(_, text)| !text.is_empty());
     let mut lines: Vec<String> = header.map(|(keyword, text)| format!("{keyword} {text}")).collect();
     let changed = settings(scenario).into_iter().filter(|setting| !textbook.contains(setting));
     lines.extend(changed.map(|(key, value)| format!("set {key}={value}")));

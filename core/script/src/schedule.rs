@@ -306,6 +306,7 @@ impl<'a> Scheduler<'a> {
         scenario.set_event_names(self.event_names);
         scenario.set_sentences(self.sentences);
         Ok(CompiledScript {
+            labs: self.script.labs,
             scenario,
             placements: self.placements,
             notes: self.notes,

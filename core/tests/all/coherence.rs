@@ -1,5 +1,7 @@
 //! A MESI walkthrough with known answers from the shared data, run on the cache model without messages.
 
+mod tables;
+
 use crate::common::{read_shared_data, scaled_cases};
 use lightcone_core::coherence::{
     Access, CacheGeometry, CoherenceProtocol, LineState, PROCESSORS_MAX, SnoopingBus, TraceLineError, TraceReader,

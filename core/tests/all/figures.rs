@@ -1,6 +1,8 @@
 //! Figures for reports have the requested size and show the relevant part of the run.
 
+mod cluster_layout;
 mod steps;
+mod views;
 
 use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scaled_minimum};
 use lightcone_core::base::clock::Relation;

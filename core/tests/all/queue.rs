@@ -4,6 +4,18 @@
 //! total-queue test to the trace. Finally all brokers restart and the run settles.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
+mod control;
+mod golden;
+mod hints;
+mod known_bugs;
+mod positions;
+mod random;
+mod scenarios;
+mod situations;
+mod stored_message;
+mod stories;
+mod timing;
+
 use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, sampled_cases, scaled_cases};
 use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::{Run, run};

@@ -3,6 +3,10 @@
 //! The second checker reads only the trace. Without a switch, neither checker may report a violation; with one, both
 //! must report the same.
 
+mod account;
+mod episodes;
+mod protocol;
+
 use crate::common::{parsed_trace_lines, scaled_cases};
 use crate::switches::replay_failing_runs;
 use lightcone_core::base::random::Rng;

@@ -3,6 +3,7 @@
 use super::{Glossary, GlossaryEntry};
 use crate::{GuideError, fail_at, guides_folder};
 use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_scenario::Labs;
 
 /// The file stem of the glossary, which shares a folder with the guides.
 pub const GLOSSARY_STEM: &str = "glossary";
@@ -12,17 +13,17 @@ const WORDS_MAX: usize = 45;
 const MARKDOWN_CHARS: [char; 5] = ['*', '`', '[', '<', '_'];
 
 /// Builds the JSON that the page fetches. Errors name the file and line.
-pub fn build_glossary() -> Result<String, String> {
+pub fn build_glossary(labs: Labs) -> Result<String, String> {
     let name = format!("{GLOSSARY_STEM}.md");
     let source = std::fs::read_to_string(guides_folder().join(&name)).map_err(|e| format!("guides/{name}: {e}"))?;
-    let glossary = parse_glossary(&source).map_err(|e| format!("guides/{name}:{}: {}", e.line, e.message))?;
+    let glossary = parse_glossary(labs, &source).map_err(|e| format!("guides/{name}:{}: {}", e.line, e.message))?;
     let json = list(glossary.entries.iter().map(entry_json));
     Glossary::parse(&json).map_err(|e| format!("guides/{name}: {e}"))?;
     Ok(json)
 }
 
 /// Parses the Markdown of a glossary.
-pub fn parse_glossary(source: &str) -> Result<Glossary, GuideError> {
+pub fn parse_glossary(labs: Labs, source: &str) -> Result<Glossary, GuideError> {
     let (mut glossary, mut group) = (Glossary::default(), None);
     let lines: Vec<&str> = source.lines().collect();
     let mut at = 0;
@@ -36,8 +37,8 @@ pub fn parse_glossary(source: &str) -> Result<Glossary, GuideError> {
             let continuation_lines = lines[at..].iter().take_while(|l| l.starts_with("  ")).count();
             let rest = lines[at..at + continuation_lines].iter().map(|l| format!(" {}", l.trim()));
             let item: String = std::iter::once(item.to_string()).chain(rest).collect();
-            let entry = parse_entry(&item, group).or_else(|message| fail_at(number, message))?;
-            check_not_defined(&glossary, &entry).or_else(|message| fail_at(number, message))?;
+            let entry = parse_entry(labs, &item, group).or_else(|message| fail_at(number, message))?;
+            check_not_defined(labs, &glossary, &entry).or_else(|message| fail_at(number, message))?;
             glossary.entries.push(entry);
             at += continuation_lines;
         } else if group.is_some() && !line.trim().is_empty() {
@@ -52,7 +53,7 @@ pub fn parse_glossary(source: &str) -> Result<Glossary, GuideError> {
 }
 
 /// Parses `**term** (also: a, b; labs: x, y): One sentence.` The parentheses are optional.
-fn parse_entry(item: &str, group: &str) -> Result<GlossaryEntry, String> {
+fn parse_entry(labs: Labs, item: &str, group: &str) -> Result<GlossaryEntry, String> {
     const SYNTAX_ERROR: &str = "an entry is written as - **term** (also: …; labs: …): One sentence.";
     let (term, rest) = item.strip_prefix("**").and_then(|rest| rest.split_once("**")).ok_or(SYNTAX_ERROR)?;
     let (mut aliases, mut lab_ids) = (Vec::new(), Vec::new());
@@ -76,8 +77,8 @@ fn parse_entry(item: &str, group: &str) -> Result<GlossaryEntry, String> {
     {
         return Err(format!("a term must not be empty or have surrounding spaces: “{empty}”"));
     }
-    if let Some(id) = lab_ids.iter().find(|id| lightcone_labs::find(id).is_none()) {
-        return Err(format!("there is no lab {id} (available: {})", lightcone_labs::native_lab_ids().join(", ")));
+    if let Some(id) = lab_ids.iter().find(|id| labs.find(id).is_none()) {
+        return Err(format!("there is no lab {id} (available: {})", labs.native_ids().join(", ")));
     }
     check_definition(text.trim())?;
     Ok(GlossaryEntry { term: term.into(), also: aliases, labs: lab_ids, text: text.trim().into(), group: group.into() })
@@ -106,14 +107,14 @@ fn check_definition(text: &str) -> Result<(), String> {
 }
 
 /// Checks that no spelling of an entry is already defined for one of its labs.
-fn check_not_defined(glossary: &Glossary, entry: &GlossaryEntry) -> Result<(), String> {
+fn check_not_defined(labs: Labs, glossary: &Glossary, entry: &GlossaryEntry) -> Result<(), String> {
     let mut spellings: Vec<&str> = Vec::new();
     for spelling in entry.spellings() {
         if spellings.contains(&spelling) {
             return Err(format!("{spelling} is listed twice"));
         }
         spellings.push(spelling);
-        for lab in lightcone_labs::native_lab_ids().into_iter().filter(|lab| entry.applies_to(lab)) {
+        for lab in labs.native_ids().into_iter().filter(|lab| entry.applies_to(lab)) {
             let mut others = glossary.entries.iter().filter(|other| other.applies_to(lab));
             if let Some(other) = others.find(|other| other.spellings().any(|s| s == spelling)) {
                 return Err(format!("in {lab}, {spelling} is already defined under {}", other.term));

@@ -7,6 +7,7 @@ use super::{BLOCK_TAGS, FENCE, Field, SourceLine, parse_fields};
 use crate::guide::{GuideStep, check_known_name};
 use crate::markdown::render_block;
 use crate::{GuideError, error_at, fail_at};
+use lightcone_scenario::Labs;
 
 /// Any other key is for another tool, such as Pandoc or Jekyll.
 const KEYS: [&str; 4] = ["title", "says", "lab", "kind"];
@@ -21,11 +22,14 @@ pub(super) struct FrontMatter {
 
 impl FrontMatter {
     /// Reads the front matter, if there is any, and returns the lines after it.
-    pub(super) fn read<'a>(lines: &'a [SourceLine<'a>]) -> Result<(FrontMatter, &'a [SourceLine<'a>]), GuideError> {
+    pub(super) fn read<'a>(
+        labs: Labs,
+        lines: &'a [SourceLine<'a>],
+    ) -> Result<(FrontMatter, &'a [SourceLine<'a>]), GuideError> {
         let start = lines.iter().take_while(|l| l.text.trim().is_empty()).count();
         let mut parts = lines[start..].splitn(3, |l| ["---", "..."].contains(&l.text.trim_end()));
         match (parts.next(), parts.next(), parts.next()) {
-            (Some([]), Some(head), Some(body)) => Ok((FrontMatter::parse(head)?, body)),
+            (Some([]), Some(head), Some(body)) => Ok((FrontMatter::parse(labs, head)?, body)),
             (Some([]), Some(_), None) => fail_at(1, "the front matter needs a second line of --- at its end"),
             _ => match lines.iter().find(|l| l.text.starts_with("kind:") && is_assignment_line(l.text)) {
                 Some(kind) => fail_at(kind.line, "put this at the very top, between two lines of ---"),
@@ -34,7 +38,7 @@ impl FrontMatter {
         }
     }
 
-    fn parse(lines: &[SourceLine<'_>]) -> Result<FrontMatter, GuideError> {
+    fn parse(labs: Labs, lines: &[SourceLine<'_>]) -> Result<FrontMatter, GuideError> {
         let (mut own_lines, mut is_own) = (Vec::new(), false);
         for &line in lines.iter().filter(|l| !l.text.trim().is_empty() && !l.text.starts_with('#')) {
             if !line.text.starts_with([' ', '\t']) {
@@ -50,8 +54,8 @@ impl FrontMatter {
             match &*key.to_ascii_lowercase() {
                 "title" => found.title = Some(value),
                 "says" => found.description = unquoted(&value),
-                "lab" if lightcone_labs::find(&name()).is_some() => found.lab = Some(name()),
-                "lab" => check_known_name("lab", &name(), lightcone_labs::native_lab_ids()).map_err(error_at(line))?,
+                "lab" if labs.find(&name()).is_some() => found.lab = Some(name()),
+                "lab" => check_known_name("lab", &name(), labs.native_ids()).map_err(error_at(line))?,
                 _ => {
                     check_known_name("kind", &name(), ["guide", "assignment"]).map_err(error_at(line))?;
                     (found.is_assignment, has_kind) = (name() == "assignment", true);

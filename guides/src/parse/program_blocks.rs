@@ -7,7 +7,7 @@ use crate::programming::first_scenario_json;
 use crate::task::TaskCondition;
 use crate::{GuideError, fail_at};
 use lightcone_grading::list_tests;
-use lightcone_labs::program::error_in_tests;
+use lightcone_program::error_in_tests;
 use lightcone_spec::ProgramError;
 
 /// A step's `program`, `tests` and `solution` blocks.

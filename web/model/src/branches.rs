@@ -11,9 +11,9 @@ mod saved;
 pub use compare::{ComparedClockCommand, Comparison, FirstDifference, first_difference, unique_records};
 pub use saved::{SavedSession, parse_saved_object};
 
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::Value;
-use lightcone_core::trace::PlannedAction;
+use lightcone_scenario::Scenario;
+use lightcone_spec::Value;
+use lightcone_trace::PlannedAction;
 use std::rc::Rc;
 
 /// Never reused within a tree.
@@ -283,9 +283,10 @@ impl BranchTree {
 mod tests {
     use super::*;
     use crate::session::default_scenario;
+    use lightcone_labs::BUILT_IN;
 
     fn tree_with_three_branches() -> BranchTree {
-        let mut tree = BranchTree::new(&default_scenario(), None);
+        let mut tree = BranchTree::new(&default_scenario(BUILT_IN), None);
         tree.fork("a", 10, 5);
         tree.fork("b", 20, 9);
         tree

@@ -1,9 +1,9 @@
 //! The last painted scene and the pointer's state, shared by the canvas and its neighbours.
 
 use crate::command::{Command, SessionCommand};
-use lightcone_core::diagram::AxisScale;
-use lightcone_core::diagram::scene::{Point, Scene};
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::AxisScale;
+use lightcone_diagram::scene::{Point, Scene};
+use lightcone_trace::RecordId;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

@@ -11,12 +11,12 @@ mod tests;
 use crate::Store;
 use crate::jobs::{FailingRunSummary, Job, WorkerMessage};
 use crate::session::Session;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::labs;
-use lightcone_core::protocol::Lab;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{RuleKind, Switch};
+use lightcone_base::format::identifier_to_words;
+use lightcone_base::json::millis_text;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{RuleKind, Switch};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -96,7 +96,7 @@ pub fn challenge_switches(lab: &'static dyn Lab) -> impl Iterator<Item = &'stati
 
 /// The switch's demo scenario.
 fn demo_scenario(lab: &'static dyn Lab, switch: &Switch) -> Option<Scenario> {
-    labs::parse(&lab.spec().scenario(switch.scenario)?.json()).ok()
+    Scenario::parse(&lab.spec().scenario(switch.scenario)?.json(), &[lab]).ok()
 }
 
 /// The demo scenario without its actions.
@@ -128,15 +128,15 @@ impl ActiveChallenge {
     }
 
     /// Parses a key made by [`key`].
-    fn from_storage_key(key: &str) -> Option<ActiveChallenge> {
+    fn from_storage_key(labs: Labs, key: &str) -> Option<ActiveChallenge> {
         let mut parts = key.split('/');
-        let (lab, name) = (labs::find(parts.next()?)?, parts.next()?);
+        let (lab, name) = (labs.find(parts.next()?)?, parts.next()?);
         ActiveChallenge::new(lab, name, parts.next().is_some())
     }
 
     /// The demo scenario's description and its kinds of action.
     pub fn demo_hint(&self) -> Option<(&'static str, Vec<&'static str>)> {
-        let lab = labs::find(self.lab)?;
+        let lab = self.start_scenario.lab;
         let builtin = lab.spec().scenario(self.switch.scenario)?;
         let mut kinds = Vec::new();
         for planned in demo_scenario(lab, self.switch)?.acts {
@@ -150,10 +150,11 @@ impl ActiveChallenge {
 }
 
 impl ChallengeState {
-    pub(crate) fn from_text(text: &str) -> ChallengeState {
+    pub(crate) fn from_text(labs: Labs, text: &str) -> ChallengeState {
         let (active, solved): (Vec<&str>, Vec<&str>) =
             text.split_whitespace().take(SOLVED_MAX).partition(|entry| entry.starts_with(ACTIVE_PREFIX));
-        let active = active.first().and_then(|entry| ActiveChallenge::from_storage_key(&entry[ACTIVE_PREFIX.len()..]));
+        let active =
+            active.first().and_then(|entry| ActiveChallenge::from_storage_key(labs, &entry[ACTIVE_PREFIX.len()..]));
         ChallengeState { active, solved: solved.into_iter().map(str::to_string).collect() }
     }
 
@@ -245,7 +246,7 @@ impl ChallengeState {
         if active.hints_given < HINTS_MAX || active.reference_solution != ReferenceSolution::NotRequested {
             return ChallengeEffect::None;
         }
-        let Some(scenario) = labs::find(active.lab).and_then(|lab| demo_scenario(lab, active.switch)) else {
+        let Some(scenario) = demo_scenario(active.start_scenario.lab, active.switch) else {
             return ChallengeEffect::None;
         };
         active.reference_solution = ReferenceSolution::Shrinking;
@@ -253,14 +254,14 @@ impl ChallengeState {
     }
 
     /// Handles a message from the worker.
-    pub(crate) fn handle_worker_message(&mut self, message: WorkerMessage) {
+    pub(crate) fn handle_worker_message(&mut self, labs: Labs, message: WorkerMessage) {
         let Some(active) = self.active.as_mut().filter(|t| t.reference_solution == ReferenceSolution::Shrinking) else {
             return;
         };
         match message {
             WorkerMessage::Shrunk(failing_run, _) => {
-                active.reference_solution = match labs::parse(&failing_run.scenario) {
-                    Ok(scenario) => ReferenceSolution::Ready(failing_run, action_labels(scenario)),
+                active.reference_solution = match labs.parse(&failing_run.scenario) {
+                    Ok(scenario) => ReferenceSolution::Ready(failing_run, action_labels(labs, scenario)),
                     Err(e) => ReferenceSolution::Failed(e.to_string()),
                 }
             }
@@ -303,8 +304,8 @@ fn storage_key(lab: &str, switch: &str, is_reverse: bool) -> String {
 }
 
 /// The actions of a scenario in words, with their times.
-fn action_labels(scenario: Scenario) -> Vec<String> {
-    let mut session = Session::new(scenario);
+fn action_labels(labs: Labs, scenario: Scenario) -> Vec<String> {
+    let mut session = Session::new(labs, scenario);
     session.go_to_violation(false);
     let row = |row: crate::session::ActionRow| match row.at_us {
         Some(us) => format!("{} ms: {}", millis_text(us), row.label),

@@ -2,11 +2,11 @@
 
 use crate::descriptions::event_description;
 use crate::session::Session;
-use lightcone_core::base::clock::Relation;
-use lightcone_core::export::table::TextTable;
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::{NONE, RecordId, RecordKind};
+use lightcone_base::clock::Relation;
+use lightcone_export::table::TextTable;
 use lightcone_figures::clocks::format_clock;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::{NONE, RecordId, RecordKind};
 
 pub struct ClockRow {
     pub id: RecordId,

@@ -10,10 +10,10 @@ use crate::{
     branches, challenge, documents, explore, guide, history_check, imported, load_test, log_viewer, program, session,
     view_state,
 };
-use lightcone_core::diagram::Axis;
-use lightcone_core::spec::{ClockLabels, LabSpec, LinkChange};
-use lightcone_core::trace::frame::Status;
-use lightcone_core::trace::{Action, MessageChange, MessageId, NodeId, RecordId};
+use lightcone_diagram::Axis;
+use lightcone_spec::{ClockLabels, LabSpec, LinkChange};
+use lightcone_trace::frame::Status;
+use lightcone_trace::{Action, MessageChange, MessageId, NodeId, RecordId};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunDialog {

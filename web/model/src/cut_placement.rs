@@ -3,8 +3,8 @@
 use crate::canvas_state::SceneRef;
 use crate::session::Session;
 use crate::view_state::{ViewCommand, record_bound_at};
-use lightcone_core::diagram::scene::{Point, Scene};
-use lightcone_core::trace::{NodeId, RecordId};
+use lightcone_diagram::scene::{Point, Scene};
+use lightcone_trace::{NodeId, RecordId};
 
 /// Hit distance of a lane.
 const LANE_HIT_DISTANCE_PX: f32 = 8.0;

@@ -1,14 +1,14 @@
 //! Descriptions of events and metrics that several panels share.
 
 use crate::session::Session;
-use lightcone_core::base::clock;
-use lightcone_core::base::format::{capitalised, identifier_to_words};
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::tooltips;
-use lightcone_core::engine::Run;
-use lightcone_core::export::table::TextTable;
-use lightcone_core::trace::frame::Panel;
-use lightcone_core::trace::{NONE, RecordId, RecordKind};
+use lightcone_base::clock;
+use lightcone_base::format::{capitalised, identifier_to_words};
+use lightcone_base::json::millis_text;
+use lightcone_diagram::tooltips;
+use lightcone_engine::Run;
+use lightcone_export::table::TextTable;
+use lightcone_trace::frame::Panel;
+use lightcone_trace::{NONE, RecordId, RecordKind};
 use std::cmp::Reverse;
 
 pub fn event_description(s: &Session, id: RecordId) -> String {
@@ -17,7 +17,7 @@ pub fn event_description(s: &Session, id: RecordId) -> String {
 
 /// The protocol's own clock as "before → after", unless it has none or a guide hides it.
 pub fn describe_protocol_clock(s: &Session, run: &Run, id: RecordId) -> Option<String> {
-    lightcone_core::diagram::tooltips::format_own_clock(run, id).filter(|_| !s.are_clocks_hidden(id))
+    lightcone_diagram::tooltips::format_own_clock(run, id).filter(|_| !s.are_clocks_hidden(id))
 }
 
 /// The metrics to list. `X_percent` is left out if there is a metric `X`, because it only adds two decimals.

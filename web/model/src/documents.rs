@@ -1,8 +1,8 @@
 //! Exercises: their ids, their commands, and how they are built from a session.
 
 use crate::session::Session;
-use lightcone_core::exercises::{Edition, Exercise, ExerciseParams, Level, simulate_prefix};
-use lightcone_core::spec::ExerciseKind;
+use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level, simulate_prefix};
+use lightcone_spec::ExerciseKind;
 
 /// Identifies an exercise.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -72,12 +72,13 @@ pub fn build(id: ExerciseId, s: &Session) -> Result<Exercise, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lightcone_core::labs::{LABS, parse};
+    use lightcone_labs::BUILT_IN;
+    use lightcone_labs::{LABS, parse};
 
     #[test]
     fn an_exercise_id_round_trips_through_a_link() {
         for lab in LABS {
-            let s = Session::new(parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
+            let s = Session::new(BUILT_IN, parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
             for kind in lab.spec().exercises.all() {
                 for (uses_open_run, edition) in [false, true]
                     .into_iter()

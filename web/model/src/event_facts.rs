@@ -1,14 +1,14 @@
 //! What exercises ask about an event: its clocks, and the events before it, after it and concurrent with it.
 
 use crate::session::Session;
-use lightcone_core::base::clock::Relation;
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::{DiagramIndex, display_event_name};
-use lightcone_core::engine::Run;
-use lightcone_core::trace::RecordId;
-use lightcone_core::trace::causality::{is_event, relation};
+use lightcone_base::clock::Relation;
+use lightcone_base::format::with_thousands;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::{DiagramIndex, display_event_name};
+use lightcone_engine::Run;
 use lightcone_figures::clocks::format_clock;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::{is_event, relation};
 
 /// A longer list names only the events nearest to the selected one.
 const LISTED_MAX: usize = 20;

@@ -8,9 +8,9 @@ mod tests;
 use crate::Store;
 use crate::jobs::{FailingRunSummary, Job, RUNS_MAX, ShrinkProgress, WorkerMessage};
 use crate::session::Session;
-use lightcone_core::engine::explore::{Condition, Fault, Limits};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::LabSpec;
+use lightcone_engine::explore::{Condition, Fault, Limits};
+use lightcone_scenario::Scenario;
+use lightcone_spec::LabSpec;
 use std::rc::Rc;
 
 /// What a search tries.

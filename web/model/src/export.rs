@@ -10,20 +10,19 @@ pub use records::RecordSelection;
 
 use crate::session::Session;
 use crate::share_link;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
     RecordFilter, axis_range, figure_view, fit_story_figure, lay_out, svg, visible_records,
 };
-use lightcone_core::engine::Run;
-use lightcone_core::export::picture::{caption_words, lay_out_with_caption, tex, text_warning, typst};
-use lightcone_core::export::{ExportFormat, ExportSource};
-use lightcone_core::labs;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::RecordId;
+use lightcone_engine::Run;
+use lightcone_export::picture::{caption_words, lay_out_with_caption, tex, text_warning, typst};
+use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
+use lightcone_scenario::Scenario;
+use lightcone_trace::RecordId;
 
 /// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -446,7 +445,7 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
 pub fn short_link(s: &Session) -> String {
     let (lab, mut current) = (s.lab().spec().id, s.scenario());
     if let Some(builtin) = s.builtin().filter(|_| s.program().is_none())
-        && let Ok(original) = labs::parse(&builtin.json())
+        && let Ok(original) = s.labs().parse(&builtin.json())
     {
         // Playing past the end does not count as a change.
         current.until_us = original.until_us;

@@ -2,10 +2,11 @@
 
 use crate::command::Command;
 use crate::session::Session;
-use lightcone_core::protocol::SituationSetup;
-use lightcone_core::trace::frame::Status;
-use lightcone_core::trace::hints::Hue;
-use lightcone_core::trace::{Action, NodeId};
+use lightcone_base::json::{probability_text, quote};
+use lightcone_protocol::SituationSetup;
+use lightcone_trace::frame::Status;
+use lightcone_trace::hints::Hue;
+use lightcone_trace::{Action, NodeId};
 
 /// An entry of a menu.
 #[derive(Clone, Debug, PartialEq)]
@@ -114,4 +115,30 @@ pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
         nodes(s).filter(|node| s.process_status((*node).into()) == Status::Up).flat_map(of_process).collect();
     options.dedup();
     options
+}
+
+/// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to reject.
+pub fn percent_to_json(text: &str) -> String {
+    let text = &*text.trim().replace(',', ".");
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
+    let ppm = (digits(whole) && digits(fraction) && fraction.len() <= 4 && whole.len() <= 4 && !text.is_empty())
+        .then(|| format!("{whole}{fraction:0<4}").parse::<u32>().ok())
+        .flatten();
+    ppm.map_or_else(|| quote(text), probability_text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn percentages_become_fractions_without_rounding() {
+        for (text, json) in [("25", "0.25"), ("0.5", "0.005"), ("100", "1"), ("0.0001", "0.000001")] {
+            assert_eq!(percent_to_json(text), json);
+        }
+        for text in ["", "x", "1.23456", "-1", "1e2"] {
+            assert_eq!(percent_to_json(text), quote(text), "the reader refuses it");
+        }
+    }
 }

@@ -10,8 +10,8 @@ pub use programs::TaskProgram;
 pub use results::{GuideResults, StepOutcome};
 pub use source::{GuideSource, require_same_origin};
 
-use lightcone_core::labs::LABS;
-use lightcone_core::spec::LabSpec;
+use lightcone_scenario::Labs;
+use lightcone_spec::LabSpec;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum GuideCommand {
@@ -88,10 +88,10 @@ pub fn builtin_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// The lab to study after a guide; `None` after the last lab.
-pub fn next_lab(player: &GuidePlayer) -> Option<&'static LabSpec> {
+pub fn next_lab(labs: Labs, player: &GuidePlayer) -> Option<&'static LabSpec> {
     let current_lab = player.lab_at_step(player.current_step).filter(|_| player.source != GuideSource::Builtin(TOUR));
-    let next = LABS.iter().position(|lab| Some(*lab) == current_lab).map_or(0, |index| index + 1);
-    LABS[next..].iter().map(|lab| lab.spec()).find(|spec| find_name(spec.id).is_some())
+    let next = labs.native.iter().position(|lab| Some(*lab) == current_lab).map_or(0, |index| index + 1);
+    labs.native[next..].iter().map(|lab| lab.spec()).find(|spec| find_name(spec.id).is_some())
 }
 
 #[cfg(test)]

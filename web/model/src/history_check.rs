@@ -13,14 +13,14 @@ pub use incremental::{ConsistencyResult, MultiLevelCheck};
 use crate::Store;
 use crate::jobs::Job;
 use crate::saved_file::SavedFile;
-use lightcone_core::consistency::{
+use lightcone_consistency::{
     CheckResult, Consistency, History, LineError, Model, TestVerdict, Verdict, format_summary, parse_history,
     parse_maelstrom_history, parse_with_best_model,
 };
-use lightcone_core::diagram::HistoryGeometry;
-use lightcone_core::export::history::ClientHistory;
-use lightcone_core::log_import::MaelstromTest;
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::HistoryGeometry;
+use lightcone_export::history::ClientHistory;
+use lightcone_log_import::MaelstromTest;
+use lightcone_trace::RecordId;
 use std::borrow::Cow;
 use std::rc::Rc;
 

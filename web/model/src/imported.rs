@@ -6,10 +6,10 @@ use crate::command::Command;
 use crate::history_check::{HistoryCheckModel, HistoryCommand};
 use crate::log_viewer::{LogCommand, LogViewerModel};
 use crate::screen::Section;
-use lightcone_core::base::decode::truncate_to_bytes;
-use lightcone_core::base::format::{capitalised, pluralize};
-use lightcone_core::consistency::Verdict;
-use lightcone_core::export::table::TextTable;
+use lightcone_base::decode::truncate_to_bytes;
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_consistency::Verdict;
+use lightcone_export::table::TextTable;
 use std::ops::Range;
 
 /// A minified trace is one line of megabytes, so only the start of a line is shown.

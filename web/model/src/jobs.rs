@@ -12,14 +12,14 @@ pub use runner::JobRunner;
 pub use wire::to_json;
 
 use crate::export::RecordSelection;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::consistency::Model;
-use lightcone_core::engine::explore::{CONDITION_RULE_NAME, Limits};
-use lightcone_core::engine::shrink::{Pass, RunSize};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::grading::TestReport;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::explanation::Explanation;
+use lightcone_base::format::identifier_to_words;
+use lightcone_consistency::Model;
+use lightcone_engine::explore::{CONDITION_RULE_NAME, Limits};
+use lightcone_engine::shrink::{Pass, RunSize};
+use lightcone_export::ExportFormat;
+use lightcone_grading::TestReport;
+use lightcone_scenario::Scenario;
+use lightcone_trace::explanation::Explanation;
 use serde::{Deserialize, Serialize};
 
 pub(crate) const RUNS_MAX: u64 = 10_000_000;
@@ -111,7 +111,7 @@ impl FailingRunSummary {
 
     /// Runs a scenario to its end; `None` if no rule breaks.
     pub(crate) fn from_scenario(scenario: Scenario) -> Option<FailingRunSummary> {
-        let run = lightcone_core::engine::run(scenario);
+        let run = lightcone_engine::run(scenario);
         let violation = run.violations().into_iter().next()?;
         let at_us = run.trace().record(violation.id).at_us;
         let size = RunSize { acts: run.scenario().acts.len(), processes: run.names().len(), events: violation.id + 1 };

@@ -19,6 +19,7 @@ pub mod explore;
 pub mod export;
 pub mod faults;
 pub mod gallery_search;
+pub mod gestures;
 pub mod guide;
 pub mod history_check;
 pub mod imported;

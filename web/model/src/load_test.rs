@@ -2,8 +2,8 @@
 //!
 //! Progress is counted from the records alone, so faults during a load test need no special handling.
 
-use lightcone_core::engine::Run;
-use lightcone_core::trace::{Action, NodeId, RecordId, RecordKind, Workload};
+use lightcone_engine::Run;
+use lightcone_trace::{Action, NodeId, RecordId, RecordKind, Workload};
 use std::collections::BTreeMap;
 
 /// A load test ends after this much simulated time without progress, even with requests unanswered.

@@ -15,16 +15,16 @@ pub use saved::{SavedLog, SavedLogContents};
 pub use view::ExecutionView;
 
 use crate::{Model, Store};
-use lightcone_core::base::decode::{normalize_lines, strip_ansi_escapes, truncate_to_bytes};
-use lightcone_core::diagram::LogCutReport;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::file_kind::is_scenario;
-use lightcone_core::log_import::{
+use lightcone_base::decode::{normalize_lines, strip_ansi_escapes, truncate_to_bytes};
+use lightcone_diagram::LogCutReport;
+use lightcone_diagram::scene::Scene;
+use lightcone_file_kind::is_scenario;
+use lightcone_log_import::{
     ClockKind, Corrections, Execution, LinePart, LogFormat, LogMatches, ParsedLog, Reading, ShivizFile,
     equivalent_format, has_json_events, is_json_event, read_matches, read_split_log, read_with_format,
     validated_group_names,
 };
-use lightcone_core::spec::ClockLabels;
+use lightcone_spec::ClockLabels;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]

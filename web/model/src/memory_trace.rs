@@ -5,13 +5,16 @@ mod tests;
 
 use crate::saved_file::{SAVED_TEXT_BYTES_MAX, SavedFile};
 use crate::{Model, Store};
-use lightcone_core::base::decode::Decoder;
-use lightcone_core::base::format::{pluralize, with_thousands};
-use lightcone_core::base::json::list;
-use lightcone_core::coherence::{
-    ACCESSES_MAX, Access, AccessDetails, AccessFilter, AccessKind, AccessList, AccessRow, CacheConfig,
-    CoherenceProtocol, LineStats, PROCESSORS_MAX, SnoopingBus, Supplier, TraceAnalysis, TraceError, TraceFile,
-    TraceGenerator, TraceLineError, TraceReader, WordAccessCounts, access_table,
+use lightcone_base::decode::Decoder;
+use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_base::json::list;
+use lightcone_coherence::{
+    ACCESSES_MAX, Access, AccessList, AccessRow, CacheConfig, CoherenceProtocol, PROCESSORS_MAX, SnoopingBus, Supplier,
+    access_table,
+};
+use lightcone_memory_trace::{
+    AccessDetails, AccessFilter, AccessKind, LineStats, TraceAnalysis, TraceError, TraceFile, TraceGenerator,
+    TraceLineError, TraceReader, WordAccessCounts,
 };
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -528,7 +531,7 @@ fn parse_cache_config(settings: &str) -> Option<CacheConfig> {
 }
 
 fn pattern_name(generator: &TraceGenerator) -> String {
-    let name = lightcone_core::coherence::SharingPattern::ALL
+    let name = lightcone_memory_trace::SharingPattern::ALL
         .iter()
         .find(|(p, ..)| *p == generator.pattern)
         .map_or("", |(_, n, _)| n);

@@ -49,8 +49,9 @@ use crate::platform::{Callback, Platform, Region, callback};
 use crate::screen::ScreenState;
 use crate::storage::StorageArea;
 use frame_throttle::FrameThrottle;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::theme::Theme;
 use lightcone_guides::glossary::Glossary;
+use lightcone_scenario::Labs;
 use std::rc::Rc;
 use url_sync::UrlState;
 
@@ -132,6 +133,10 @@ pub struct Page {
 }
 
 impl Page {
+    pub fn labs(&self) -> Labs {
+        self.platform.labs()
+    }
+
     /// A callback that sends the page a message.
     pub fn callback<T>(&self, to_message: impl FnOnce(T) -> Message + 'static) -> Callback<T> {
         callback(&self.platform, to_message)

@@ -12,8 +12,8 @@ use crate::program::ProgramCommand;
 use crate::screen::{ScreenCommand, Sheet};
 use crate::session::Session;
 use crate::share_link::{Link, LinkTarget, lab_id_in_json};
-use lightcone_core::labs::LABS;
-use lightcone_core::script;
+use lightcone_scenario::Labs;
+use lightcone_script as script;
 
 /// Code that the page downloads after its shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +42,7 @@ pub fn for_startup(platform: &dyn Platform) -> Vec<Part> {
 
 /// Whether the page will start with nothing but the run of its link.
 pub fn starts_with_plain_run(platform: &dyn Platform) -> bool {
-    let link = Link::parse(&platform.url_fragment());
+    let link = Link::parse(platform.labs(), &platform.url_fragment());
     !opens_tools_at_startup(platform) && !opens_tools(platform, &link) && link.value("guide").is_none()
 }
 
@@ -62,23 +62,31 @@ fn opens_tools(platform: &dyn Platform, link: &Link) -> bool {
 pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
     let fragment = platform.url_fragment();
     if fragment.is_empty() {
-        return vec![Part::Named(LABS[0].spec().id)];
+        return vec![Part::Named(platform.labs().native[0].spec().id)];
     }
-    let link = Link::parse(&fragment);
+    let link = Link::parse(platform.labs(), &fragment);
     match &link.target {
-        _ if link.has_program() => vec![Part::All, Part::Interpreter],
+        _ if link.has_program(platform.labs()) => vec![Part::All, Part::Interpreter],
         _ if opens_tools(platform, &link) => vec![Part::All],
-        LinkTarget::Builtin(lab, _) => vec![lab_part(Some(lab))],
-        LinkTarget::Run(json) if json.contains("\"script\"") => vec![lab_part(lab_id_in_json(json)), Part::SCRIPT],
-        LinkTarget::Run(json) => vec![lab_part(lab_id_in_json(json))],
-        LinkTarget::Script(text) => vec![lab_part(script::lab_id(text).or(Some(LABS[0].spec().id))), Part::SCRIPT],
-        LinkTarget::Guide(_) => vec![lab_part(guide_from_hash(&fragment).map(|(source, _)| initial_lab(source).id))],
+        LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
+        LinkTarget::Run(json) if json.contains("\"script\"") => {
+            vec![lab_part(platform.labs(), lab_id_in_json(json)), Part::SCRIPT]
+        }
+        LinkTarget::Run(json) => vec![lab_part(platform.labs(), lab_id_in_json(json))],
+        LinkTarget::Script(text) => vec![
+            lab_part(platform.labs(), script::lab_id(text).or(Some(platform.labs().native[0].spec().id))),
+            Part::SCRIPT,
+        ],
+        LinkTarget::Guide(_) => vec![lab_part(
+            platform.labs(),
+            guide_from_hash(platform.labs(), &fragment).map(|(source, _)| initial_lab(platform.labs(), source).id),
+        )],
         LinkTarget::Invalid(..) => vec![Part::All],
     }
 }
 
-fn lab_part(id: Option<&str>) -> Part {
-    LABS.iter().map(|lab| lab.spec().id).find(|known| Some(*known) == id).map_or(Part::All, Part::Named)
+fn lab_part(labs: Labs, id: Option<&str>) -> Part {
+    labs.native.iter().map(|lab| lab.spec().id).find(|known| Some(*known) == id).map_or(Part::All, Part::Named)
 }
 
 /// The part that has a command's handler, and the components that it opens.

@@ -7,11 +7,12 @@ use crate::page::Message;
 use crate::parts::Part;
 use crate::session::Session;
 use crate::storage::Storage;
-use lightcone_core::base::decode::DecodedText;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_base::decode::DecodedText;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
 use lightcone_figures::slides::{Slide, SlideFormat};
 use lightcone_python_rpc::StopReason;
+use lightcone_scenario::Labs;
 use std::any::Any;
 use std::rc::Rc;
 
@@ -90,6 +91,9 @@ pub trait Worker {
 }
 
 pub trait Platform {
+    /// The labs that the page offers.
+    fn labs(&self) -> Labs;
+
     // Messages and time.
 
     /// Queues a message, which the page gets after the current one.

@@ -4,7 +4,7 @@ mod drafts;
 
 pub use drafts::ProgramDrafts;
 
-use lightcone_core::spec::{BuiltinScenario, LabSpec};
+use lightcone_spec::{BuiltinScenario, LabSpec};
 
 /// The scenario that a program opens with, and that its card in the gallery shows.
 pub fn opening_scenario(spec: &LabSpec) -> &'static BuiltinScenario {

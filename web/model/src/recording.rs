@@ -1,4 +1,4 @@
-//! The interpreter's answers for one program of the gallery, recorded at build time. With them, a link plays while the
+//! The interpreter's answers for one program of the gallery, recorded in `static/generated`. With them, a link plays while the
 //! interpreter is still being downloaded.
 
 use crate::share_link::LinkTarget;

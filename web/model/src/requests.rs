@@ -2,12 +2,12 @@
 
 use crate::command::DrawnArrow;
 use crate::session::Session;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::base::json::{JsonObject, Payload, quote};
-use lightcone_core::engine::Run;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{Operation, Param, ParamType, Value};
-use lightcone_core::trace::{Action, MessageChange, MessageSelector, NodeId, PlannedAction};
+use lightcone_base::format::identifier_to_words;
+use lightcone_base::json::{JsonObject, Payload, quote};
+use lightcone_engine::Run;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{Operation, Param, ParamType, Value};
+use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, PlannedAction};
 use std::collections::BTreeSet;
 
 /// Records simulated to find out what a request sends immediately.
@@ -267,16 +267,17 @@ pub(crate) fn send_along_arrow(s: &mut Session, request: Action, arrow: DrawnArr
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lightcone_core::labs;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
 
     fn option_labels(scenario: &str, from: &str, to: &str) -> Vec<String> {
         let (lab, id) = scenario.split_once('/').expect("a lab and a scenario");
         let builtin =
             labs::find(lab).and_then(|lab| lab.spec().scenario(id)).expect("the lab and scenario are built in");
-        let s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+        let s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
         let node_id = |name: &str| s.run().names().iter().position(|n| n == name).expect("a process") as NodeId;
         let checked_label = |option: RequestOption| {
-            let mut s = Session::new(s.scenario());
+            let mut s = Session::new(BUILT_IN, s.scenario());
             s.apply_action(option.action);
             assert_eq!(s.refusal(), None, "{}", option.label);
             option.label
@@ -297,7 +298,8 @@ mod tests {
         assert!(option_labels("queue/happy-path", "p1", "b2").iter().any(|w| w.starts_with("produce")));
         assert_eq!(option_labels("queue/happy-path", "p1", "w1"), [""; 0]);
         for lab in labs::LABS {
-            let s = Session::new(labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
+            let s =
+                Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
             let n = s.run().names().len() as NodeId;
             let some = (0..n).any(|from| (0..n).any(|to| !options_between(&s, from, to).is_empty()));
             assert!(some, "{}: no line from lane to lane means anything", lab.spec().id);
@@ -310,16 +312,16 @@ mod tests {
             [("vector-clocks", 0, 2), ("total-order", 0, 1), ("causal-multicast", 1, 0), ("causal-kv", 3, 1)]
         {
             let text = format!(r#"{{"format":"lightcone/1","lab":"{lab}","until_ms":200}}"#);
-            let mut s = Session::new(labs::parse(&text).expect("a scenario"));
+            let mut s = Session::new(BUILT_IN, labs::parse(&text).expect("a scenario"));
             s.seek_time(10_000.0);
             let request = options_reaching(&s, from, to).remove(0).action;
             send_along_arrow(&mut s, request, DrawnArrow { from, to, arrives_us: Some(43_210) });
             s.seek_time(200_000.0);
-            let replay = lightcone_core::engine::run(s.scenario());
+            let replay = lightcone_engine::run(s.scenario());
             assert_eq!(replay.hash(), s.run().hash(), "{lab}");
             let mut records = replay.trace().records.iter_from(0);
             assert!(
-                records.any(|r| (r.kind, r.node, r.at_us) == (lightcone_core::trace::RecordKind::Receive, to, 43_210)),
+                records.any(|r| (r.kind, r.node, r.at_us) == (lightcone_trace::RecordKind::Receive, to, 43_210)),
                 "{lab}"
             );
             s.undo();

@@ -1,7 +1,7 @@
 //! An opened history or memory trace, as stored for a reload. The format is private to the page.
 
 use crate::branches::parse_saved_object;
-use lightcone_core::base::json::{InputError, JsonObject};
+use lightcone_base::json::{InputError, JsonObject};
 
 const FORMAT: &str = "lightcone-opened/1";
 /// Longest text stored, in bytes. Session storage holds about five million characters, shared with the run.

@@ -2,9 +2,9 @@
 
 use crate::descriptions::mentioned_panel;
 use crate::session::Session;
-use lightcone_core::labs::program::VARIABLES_VIEW;
-use lightcone_core::trace::frame::Panel;
 use lightcone_guides::language::CLUSTER_VIEW;
+use lightcone_program::VARIABLES_VIEW;
+use lightcone_trace::frame::Panel;
 
 pub use lightcone_figures::{CLOCK_TABLE_VIEW, RELATION_VIEW};
 
@@ -233,11 +233,11 @@ impl ScreenState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::default_scenario;
+    use crate::session::default_session;
 
     #[test]
     fn choosing_the_view_of_the_other_pane_swaps_the_panes() {
-        let (s, mut screen) = (Session::new(default_scenario()), ScreenState::default());
+        let (s, mut screen) = (default_session(), ScreenState::default());
         let [left, right] = screen.panes(&s);
         screen.set_pane(screen.panes(&s), 0, right.clone());
         assert_eq!(screen.panes(&s), [right, left]);
@@ -245,7 +245,7 @@ mod tests {
 
     #[test]
     fn a_view_that_the_lab_does_not_have_gives_way_to_its_best_views() {
-        let (s, mut screen) = (Session::new(default_scenario()), ScreenState::default());
+        let (s, mut screen) = (default_session(), ScreenState::default());
         let best = screen.panes(&s);
         screen.set_pane(screen.panes(&s), 1, "Votes and logs".into());
         assert_eq!(screen.panes(&s), best);

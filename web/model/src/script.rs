@@ -1,7 +1,7 @@
 //! The Script panel: its commands, and what it shows.
 
-use lightcone_core::script::ScriptError;
-use lightcone_core::trace::{NodeId, RecordId};
+use lightcone_script::ScriptError;
+use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -37,17 +37,17 @@ pub use view_settings::ViewSettings;
 use crate::branches::{BranchId, BranchTree, Comparison};
 use crate::load_test::LoadTest;
 use branching::RunCache;
-use lightcone_core::base::clock::Relation;
-use lightcone_core::base::json::InputError;
-use lightcone_core::diagram::{self, Axis, DiagramIndex, DiagramView};
-use lightcone_core::engine::Run;
-use lightcone_core::labs::{self, LABS};
-use lightcone_core::protocol::Lab;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{BuiltinScenario, ClockLabels};
-use lightcone_core::trace::frame::{Frame, InFlightFrame, Panel, Status};
-use lightcone_core::trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind, causality};
+use lightcone_base::clock::Relation;
+use lightcone_base::json::InputError;
+use lightcone_diagram::{self as diagram, Axis, DiagramIndex, DiagramView};
+use lightcone_engine::Run;
 use lightcone_figures::ViewSource;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{BuiltinScenario, ClockLabels};
+use lightcone_trace::frame::{Frame, InFlightFrame, Panel, Status};
+use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind, causality};
 use playback::Playback;
 use state::{DetailSettings, Selection, Viewport};
 use std::cell::OnceCell;
@@ -63,6 +63,8 @@ pub(crate) const WINDOW_SPAN_MIN: f64 = 50.0;
 
 /// A run and its view.
 pub struct Session {
+    /// The labs that the run's script may name.
+    labs: Labs,
     run: Run,
     index: DiagramIndex,
     /// The state at the cursor.
@@ -106,18 +108,18 @@ pub struct Session {
 
 impl Session {
     /// Opens a scenario at its beginning, playing. One with a script opens at its end, where the next line would go.
-    pub fn new(scenario: Scenario) -> Session {
-        Session::from_run(Run::new(scenario))
+    pub fn new(labs: Labs, scenario: Scenario) -> Session {
+        Session::from_run(labs, Run::new(scenario))
     }
 
     /// Opens a scenario as its program defines it, which may be to run until it has settled. A saved one has a fixed end.
-    pub fn open_ended(scenario: Scenario) -> Session {
+    pub fn open_ended(labs: Labs, scenario: Scenario) -> Session {
         let mut run = Run::new(scenario);
         run.extend_until_settled();
-        Session { is_open_ended: true, ..Session::from_run(run) }
+        Session { is_open_ended: true, ..Session::from_run(labs, run) }
     }
 
-    fn from_run(mut run: Run) -> Session {
+    fn from_run(labs: Labs, mut run: Run) -> Session {
         let default_view = diagram::default_view(run.scenario());
         // Processes accept requests only after they have booted at time 0.
         run.seek_time(0, u32::MAX);
@@ -130,6 +132,7 @@ impl Session {
         let clocks = if is_introduction { index.summary_clocks(&run) } else { run.scenario().lab.spec().clocks };
         let labels = if frame.processes.len() > 10 { ClockLabels::None } else { clocks };
         let mut session = Session {
+            labs,
             frame,
             panels: OnceCell::new(),
             handlers: debugger::HandlerCache::default(),
@@ -167,6 +170,10 @@ impl Session {
             session.pause_in_new_run(until_us as u64);
         }
         session
+    }
+
+    pub fn labs(&self) -> Labs {
+        self.labs
     }
 
     pub fn lab(&self) -> &'static dyn Lab {
@@ -375,7 +382,7 @@ impl Session {
             || scenario.with_setup_field(self.lab().spec().shows?, "\"\"").ok()?.with_setup_field(field, json).ok();
         let next = next.or_else(|e| without_display_setting().ok_or(e))?;
         if next.last_script().is_some() {
-            lightcone_core::script::edit::compile_possible(&next)
+            lightcone_script::edit::compile_possible(self.labs(), &next)
                 .map_err(|error| InputError::new(field, format!("the script needs another value: {error}")))?;
         }
         Ok(self.restarted_with(next))
@@ -393,8 +400,8 @@ impl Session {
     }
 
     fn restarted_with(&self, scenario: Scenario) -> Session {
-        let (scenario, dropped) = Session::recompiled(scenario);
-        let mut next = Session::open_ended(scenario);
+        let (scenario, dropped) = Session::recompiled(self.labs(), scenario);
+        let mut next = Session::open_ended(self.labs(), scenario);
         next.script.dropped = dropped;
         (next.viewport.axis, next.viewport.width_px) = (self.viewport.axis, self.viewport.width_px);
         next.playback.pace = self.playback.pace;
@@ -486,15 +493,20 @@ fn last_significant_arrival_us(run: &Run, frame: &Frame, index: &DiagramIndex) -
 }
 
 /// The default scenario. A test checks that it parses.
-pub fn default_scenario() -> Scenario {
-    labs::parse(&LABS[0].spec().scenarios[0].json()).expect("the first scenario is fine")
+pub fn default_scenario(labs: Labs) -> Scenario {
+    labs.parse(&labs.native[0].spec().scenarios[0].json()).expect("the first scenario is fine")
+}
+
+#[cfg(test)]
+pub(crate) fn default_session() -> Session {
+    Session::new(lightcone_labs::BUILT_IN, default_scenario(lightcone_labs::BUILT_IN))
 }
 
 /// The session of a page whose address names no run.
-pub(crate) fn landing_session() -> Session {
-    let scenario = default_scenario();
+pub(crate) fn landing_session(labs: Labs) -> Session {
+    let scenario = default_scenario(labs);
     let at_us = diagram::landing_time_us(&scenario);
-    let mut session = Session::new(scenario);
+    let mut session = Session::new(labs, scenario);
     session.seek_time(at_us as f64);
     session
 }

@@ -3,12 +3,12 @@
 //! [`run_link`](lightcone_guides::link_packing::run_link) writes version 2. Version 1 had plain JSON in `s` and no
 //! checksum. Such links and hand-written ones are still accepted.
 
-use lightcone_core::labs::PROGRAMMABLE;
-use lightcone_core::script;
 pub use lightcone_guides::link_packing::WRITTEN_CHARS_MAX;
 use lightcone_guides::link_packing::run_link::{VERSION, checksum};
 pub use lightcone_guides::link_packing::run_link::{percent_encode, write_fragment};
 use lightcone_guides::link_packing::{READ_CHARS_MAX, unpack};
+use lightcone_scenario::Labs;
+use lightcone_script as script;
 use percent_encoding::percent_decode_str;
 
 const QUOTED_CHARS: usize = 40;
@@ -50,18 +50,18 @@ impl Link {
     }
 
     /// Whether the link's lab needs an interpreter.
-    pub fn has_program(&self) -> bool {
+    pub fn has_program(&self, labs: Labs) -> bool {
         let lab = match &self.target {
             LinkTarget::Run(json) => lab_id_in_json(json),
             LinkTarget::Script(text) => script::lab_id(text).and_then(|lab| lab.split('/').next()),
             LinkTarget::Builtin(lab, _) => lab.split('/').next(),
             LinkTarget::Guide(_) | LinkTarget::Invalid(..) => None,
         };
-        PROGRAMMABLE.iter().any(|candidate| lab.is_some_and(|lab| lab.eq_ignore_ascii_case(candidate.spec().id)))
+        labs.programmable.iter().any(|candidate| lab.is_some_and(|lab| lab.eq_ignore_ascii_case(candidate.spec().id)))
     }
 
     /// Parses the text after `#`.
-    pub fn parse(text: &str) -> Link {
+    pub fn parse(labs: Labs, text: &str) -> Link {
         let count = text.chars().count();
         if count > READ_CHARS_MAX {
             let message = format!("It has {count} characters, but the limit is {READ_CHARS_MAX}.");
@@ -70,7 +70,7 @@ impl Link {
         let (payload, mut warning) = strip_checksum(text);
         let fields: Vec<(String, String)> = payload.split('&').filter_map(parse_field).collect();
         let mut link = Link { target: LinkTarget::Invalid(None, String::new()), fields, warning: None };
-        link.target = link.resolve_target(payload, warning.as_deref());
+        link.target = link.resolve_target(labs, payload, warning.as_deref());
         if matches!(link.target, LinkTarget::Invalid(..)) {
             // The error message covers it.
             warning = None;
@@ -79,7 +79,7 @@ impl Link {
         link
     }
 
-    fn resolve_target(&self, text: &str, damage: Option<&str>) -> LinkTarget {
+    fn resolve_target(&self, labs: Labs, text: &str, damage: Option<&str>) -> LinkTarget {
         if let Some(packed) = self.value("z") {
             return unpack(&packed).map_or_else(
                 || LinkTarget::Invalid(self.value("lab"), damage.unwrap_or("Its scenario is damaged.").into()),
@@ -97,7 +97,7 @@ impl Link {
             return LinkTarget::Builtin(lab, self.value("scenario"));
         }
         if let Some(run) = self.value("s").filter(|run| run != "stored") {
-            return if script::is_script(&run) { script_target(run, text) } else { LinkTarget::Run(run) };
+            return if script::is_script(labs, &run) { script_target(run, text) } else { LinkTarget::Run(run) };
         }
         if let Some(guide) = self.value("guide") {
             return LinkTarget::Guide(guide);

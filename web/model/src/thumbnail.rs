@@ -2,10 +2,10 @@
 
 use crate::program::opening_scenario;
 use crate::session::Session;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::{DiagramView, lay_out};
-use lightcone_core::labs;
-use lightcone_core::spec::LabSpec;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{DiagramView, lay_out};
+use lightcone_scenario::Labs;
+use lightcone_spec::LabSpec;
 
 /// The height that a lane needs. Those that do not fit are cropped, so that text keeps its size.
 const LANE_PX: f32 = 34.0;
@@ -27,10 +27,10 @@ pub fn card_text(spec: &LabSpec) -> Option<&'static str> {
 }
 
 /// Lays out a lab's first scenario, and counts its messages.
-pub fn lay_out_first_scenario(lab: &str, width: i32, height: i32) -> Option<(Scene, u32)> {
-    let spec = labs::find(lab)?.spec();
+pub fn lay_out_first_scenario(labs: Labs, lab: &str, width: i32, height: i32) -> Option<(Scene, u32)> {
+    let spec = labs.find(lab)?.spec();
     let builtin = if spec.program.is_some() { opening_scenario(spec) } else { spec.introduction()? };
-    let mut session = Session::new(labs::parse(&builtin.json()).ok()?);
+    let mut session = Session::new(labs, labs.parse(&builtin.json()).ok()?);
     session.set_diagram_length(SPACING_WIDTH_MIN_PX.max(width.into()));
     session.seek_time(session.end_us());
     let full_view = session.diagram_view(width as f32, height as f32 + RULER_PX);

@@ -5,6 +5,7 @@ use super::window::window;
 use js_sys::{Array, Function, JSON, Object, Reflect};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::file_kind::may_be_script;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_core::protocol::InterruptionKind;
 use lightcone_core::spec::TIME_US_MAX;
 use lightcone_core::trace::frame::{Frame, Panel};
@@ -138,7 +139,7 @@ pub(crate) fn install_api(
         } else {
             labs::parse(&text).map_err(|e| js_error(&e))?
         };
-        let next = Session::new(scenario);
+        let next = Session::new(BUILT_IN, scenario);
         let label = format!("open {}", next.title());
         session.replace(next, label);
         session.pause();

@@ -4,6 +4,7 @@ use super::load_part;
 use super::window::document;
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
+use lightcone_core::labs::BUILT_IN;
 use lightcone_model::jobs::{JobRunner, WorkerMessage};
 use lightcone_model::parts::Part;
 use lightcone_split::split_point;
@@ -152,7 +153,7 @@ pub(crate) fn run_if_worker() -> bool {
 #[split_point("tools")]
 fn start_job(scope: DedicatedWorkerGlobalScope) {
     let global_string = |key: &str| Reflect::get(&scope, &key.into()).ok().and_then(|value| value.as_string());
-    let runner = RefCell::new(JobRunner::from_json(&global_string("lightconeJob").unwrap_or_default()));
+    let runner = RefCell::new(JobRunner::from_json(BUILT_IN, &global_string("lightconeJob").unwrap_or_default()));
     // The page may have paused the job while the worker was loading.
     let paused = Cell::new(global_string("lightconeTold").as_deref() == Some(PAUSE));
     let (last_report_ms, is_scheduled) = (Cell::new(0.0), Cell::new(false));

@@ -60,7 +60,7 @@ pub(crate) fn StartScreen(Props { recent_runs, theme, on_command }: &Props) -> H
                 </section>
             }
             <ul class="labs" aria-label="Labs">
-                { for LABS.iter().map(|lab| render_lab_card(lab.spec(), steps.get(lab.spec().id).copied(), *theme)) }
+                { for LABS.iter().map(|lab| render_lab_card(lab.spec(), steps.get(lab.spec().id).copied())) }
                 { render_program_card(on_command) }{ render_gallery_card(on_command) }
             </ul>
         </main>
@@ -78,17 +78,11 @@ fn render_recent_run(run: &RecentRun) -> Html {
 }
 
 /// `steps` is the length of the lab's guide, once it is known.
-fn render_lab_card(spec: &LabSpec, steps: Option<usize>, theme: Theme) -> Html {
-    // Only the split build has drawn its pictures in advance.
-    let picture = if cfg!(feature = "split") {
-        html! { <lab-thumbnail class="thumbnail" lab={spec.id} aria-hidden="true" /> }
-    } else {
-        html! { <Thumbnail lab={spec.id.to_string()} {theme} /> }
-    };
+fn render_lab_card(spec: &LabSpec, steps: Option<usize>) -> Html {
     html! {
         <li class="card">
             <a href={card_link(spec)}>
-                { picture }
+                <lab-thumbnail class="thumbnail" lab={spec.id} aria-hidden="true" />
                 <h3>{ spec.title }</h3>
                 <p>{ card_text(spec) }</p>
             </a>

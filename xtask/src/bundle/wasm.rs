@@ -1,53 +1,54 @@
 //! Builds the page's wasm files and the script that loads them, with content hashes in their names.
 
-use super::{BuildKind, Bundler, Link, read, read_text, remove, write_file, write_with_hash};
-use crate::finalize_site::fingerprint;
+use super::{BuildKind, Bundler, Link, in_parallel, write_with_hash};
+use crate::clean_build::path_flags;
+use crate::files::{self, fingerprint};
 use crate::process::{cargo, command, run, target_folder};
-use crate::split;
+use crate::tools::WASM_TARGET;
+use crate::tools::programs::{SPLITTER, WASM_BINDGEN};
 use crate::wasm_binary::strip_custom_sections;
-use std::path::Path;
-use std::process::Command;
+use crate::{build_cache, dist, split};
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 
-const TARGET: &str = "wasm32-unknown-unknown";
 /// wasm-opt takes seconds to start, which a smaller chunk does not repay.
 const OPTIMISED_BYTES_MIN: usize = 20_000;
 
+/// The variable with the flags for the optimised page; `None` if the user has set their own flags.
+pub(crate) fn release_flags() -> Option<(&'static str, OsString)> {
+    let variables = ["CARGO_ENCODED_RUSTFLAGS", "RUSTFLAGS"];
+    variables.iter().all(|name| std::env::var_os(name).is_none()).then(|| (variables[0], path_flags()))
+}
+
 impl Bundler<'_> {
     /// Returns the HTML that starts the app.
-    pub(super) fn build_wasm(&self, link: &Link<'_>, site: &Path) -> Result<String, String> {
+    pub(super) fn build_wasm(self, link: &Link<'_>) -> Result<String, String> {
         let (root, bin, is_split) = (self.root, link.get("data-bin")?, self.kind != BuildKind::Dev);
-        let profile = match self.kind {
-            BuildKind::Dev => link.get("data-cargo-profile-dev")?,
-            BuildKind::Test => "web-test",
-            BuildKind::Release => link.get("data-cargo-profile-release")?,
-        };
-        // Missing tools are built in parallel.
-        let (bindgen, splitter) = std::thread::scope(|scope| {
-            let bindgen = self.bindgen;
-            let tools = scope.spawn(move || {
-                Ok::<_, String>((bindgen()?, is_split.then(|| split::build_splitter(root)).transpose()?))
-            });
-            run(&mut self.compile_command(link, profile)?)?;
-            tools.join().map_err(|_| "the build of the tools panicked".to_string())?
-        })?;
-        let mut wasm = target_folder(root).join(TARGET).join(profile).join(format!("{bin}.wasm"));
-        let out = target_folder(root).join("bindgen-out").join(profile);
-        remove(&out)?;
+        let find_tools = || Ok((WASM_BINDGEN.find(root)?, is_split.then(|| SPLITTER.find(root)).transpose()?));
+        let (mut wasm, (bindgen, splitter)) = in_parallel(|| self.compile(link), find_tools)?;
+        let out = target_folder(root).join("bindgen-out").join(format!("{:?}", self.kind));
+        // wasm-bindgen takes long, and the tests would otherwise repeat what `serve` has done.
+        let (stamp, input) = (out.join("input.txt"), fingerprint(&[&files::read(&wasm)?]));
+        let is_current = !is_split && files::read_text(&stamp).is_ok_and(|known| known == input);
         let mut js = String::new();
-        if let Some(splitter) = splitter {
-            js = self.write_parts(&split::split(root, &splitter, &wasm, &out)?, &out, site)?;
-            wasm = out.join("shell.wasm");
+        if !is_current {
+            files::remove_folder(&out)?;
+            if let Some(splitter) = splitter {
+                js = self.write_parts(&split::split(root, &splitter, &wasm, &out)?, &out)?;
+                wasm = out.join("shell.wasm");
+            }
+            let (to, name) = (format!("--out-dir={}", out.display()), format!("--out-name={bin}"));
+            // The parts import the table of functions.
+            let keep_table = is_split.then_some("--keep-lld-exports");
+            run(command(root, bindgen, &["--target=web", "--no-typescript", &to, &name]).args(keep_table).arg(&wasm))?;
+            files::write(&stamp, input)?;
         }
-        let (to, name) = (format!("--out-dir={}", out.display()), format!("--out-name={bin}"));
-        // The parts import the table of functions.
-        let keep_table = is_split.then_some("--keep-lld-exports");
-        run(command(root, bindgen, &["--target=web", "--no-typescript", &to, &name]).args(keep_table).arg(&wasm))?;
-        js += &read_text(&out.join(format!("{bin}.js")))?;
+        js += &files::read_text(&out.join(format!("{bin}.js")))?;
         let wasm = self.finish_module(&out.join(format!("{bin}_bg.wasm")))?;
         let print = fingerprint(&[&wasm, js.as_bytes()]);
         let (wasm_name, js_name) = (format!("{bin}-{print}_bg.wasm"), format!("{bin}-{print}.js"));
-        write_file(&site.join(&wasm_name), &wasm)?;
-        write_file(&site.join(&js_name), js.as_bytes())?;
+        files::write(&self.site.join(&wasm_name), wasm)?;
+        files::write(&self.site.join(&js_name), js)?;
         Ok(format!(
             "<link rel=\"modulepreload\" href=\"./{js_name}\" crossorigin=\"anonymous\">\
              <link rel=\"preload\" href=\"./{wasm_name}\" crossorigin=\"anonymous\" as=\"fetch\" type=\"application/wasm\">\n\
@@ -56,40 +57,48 @@ impl Bundler<'_> {
         ))
     }
 
-    fn compile_command(&self, link: &Link<'_>, profile: &str) -> Result<Command, String> {
-        let mut build = cargo(self.root, &["rustc", "--target", TARGET, "--profile", profile]);
-        build.args(["--manifest-path", link.get("href")?, "--bin", link.get("data-bin")?]);
+    /// Returns the wasm file.
+    fn compile(self, link: &Link<'_>) -> Result<PathBuf, String> {
+        let is_release = self.kind == BuildKind::Release;
+        let profile = link.get(if is_release { "data-cargo-profile-release" } else { "data-cargo-profile-dev" })?;
+        let (target, bin) = (target_folder(self.root), link.get("data-bin")?);
+        let mut build = cargo(self.root, &["rustc", "--target", WASM_TARGET, "--profile", profile]);
+        build.args([build_cache::MESSAGE_FORMAT, "--manifest-path", link.get("href")?, "--bin", bin]);
         if self.kind != BuildKind::Dev {
             // The splitter finds the references between functions and data in the relocations.
-            build.args(["--features", "split", "--", "-Clink-arg=--emit-relocs"]);
+            build.args(["--features", "split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"]);
         }
-        if let Some(flags) = &self.flags {
-            build.env("CARGO_ENCODED_RUSTFLAGS", flags);
+        if self.kind == BuildKind::Test {
+            // No native build includes the components, so this one lints them. Unlike a wrapper for the workspace, this
+            // variable does not rebuild the crates below.
+            build.env("RUSTC_WRAPPER", "clippy-driver").arg("-Dwarnings");
         }
-        Ok(build)
+        build.envs(release_flags().filter(|_| is_release));
+        build_cache::build(&mut build, &target, profile).result?;
+        Ok(target.join(WASM_TARGET).join(profile).join(format!("{bin}.wasm")))
     }
 
     /// Returns the script that loads the parts.
-    fn write_parts(&self, parts: &[split::Part], chunks: &Path, site: &Path) -> Result<String, String> {
+    fn write_parts(self, parts: &[split::Part], chunks: &Path) -> Result<String, String> {
         let contents = split::pack(parts, |chunk| self.finish_module(&chunks.join(format!("{chunk}.wasm"))))?;
-        let mut files = String::new();
+        let mut entries = String::new();
         for ((name, _), bytes) in parts.iter().zip(contents) {
-            let file = write_with_hash(&site.join(split::FOLDER), format!("{name}.wasm").as_ref(), &bytes)?;
-            files += &format!("  '{name}': '{}/{file}',\n", split::FOLDER);
+            let file = write_with_hash(&self.site.join(split::FOLDER), format!("{name}.wasm").as_ref(), &bytes)?;
+            entries += &format!("  '{name}': '{}/{file}',\n", split::FOLDER);
         }
-        let loader = read_text(&self.root.join("static/parts.js"))?;
-        Ok(format!("{loader}\nconst lightconeParts = createPartLoader({{\n{files}}});\n\n"))
+        let loader = files::read_text(&self.root.join("static/parts.js"))?;
+        Ok(format!("{loader}\nconst lightconeParts = createPartLoader({{\n{entries}}});\n\n"))
     }
 
     /// The module as the site has it.
-    fn finish_module(&self, file: &Path) -> Result<Vec<u8>, String> {
-        let mut module = read(file)?;
+    fn finish_module(self, file: &Path) -> Result<Vec<u8>, String> {
+        let mut module = files::read(file)?;
         if self.kind == BuildKind::Dev {
             return Ok(module);
         }
         if self.kind == BuildKind::Release && module.len() >= OPTIMISED_BYTES_MIN {
-            (self.shrink)(file)?;
-            module = read(file)?;
+            dist::optimise(self.root, file)?;
+            module = files::read(file)?;
         }
         strip_custom_sections(&module).map_err(|e| format!("{}: {e}", file.display()))
     }

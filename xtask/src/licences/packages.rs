@@ -1,6 +1,6 @@
 //! Finds the project's dependencies and their licence files.
 
-use crate::compress::files;
+use crate::files;
 use crate::process::{cargo, cargo_packages, run};
 use crate::tools::node;
 use serde_json::Value;
@@ -119,7 +119,7 @@ fn licence_files(folder: &Path) -> Result<Vec<LicenceFile>, String> {
         let is_test_data = file.strip_prefix(folder).is_ok_and(|path| path.starts_with("tests"));
         matches && !is_code && !is_test_data
     };
-    files(folder)?.iter().filter(is_licence).map(|file| licence_file(file)).collect()
+    files::below(folder)?.iter().filter(is_licence).map(|file| licence_file(file)).collect()
 }
 
 fn licence_file(path: &Path) -> Result<LicenceFile, String> {

@@ -12,7 +12,7 @@ use std::{fs, io};
 
 const PACKAGE: &str = "rustpython-common";
 /// Relative to the project's root.
-const PATCHED_FOLDER: &str = "target/python/rustpython-common";
+const PATCHED_FOLDER: &str = "target/clean/rustpython-common";
 const FILE: &str = "src/refcount.rs";
 const OLD_LINE: &str = "const WEAK_WIDTH: u32 = TOTAL_COUNT_WIDTH / 2;";
 const NEW_LINE: &str = "const WEAK_WIDTH: u32 = 1;";

@@ -3,7 +3,7 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Component, Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 /// Timeout of a long poll.
@@ -23,15 +23,9 @@ pub(crate) struct BuildState {
     /// The number of rebuilds.
     count: Mutex<u32>,
     changed: Condvar,
-    guides_written: OnceLock<()>,
 }
 
 impl BuildState {
-    /// Answers the requests for the index of guides and the glossary, which wait until then.
-    pub(crate) fn release_guides(&self) {
-        self.guides_written.get_or_init(|| ());
-    }
-
     /// Records a rebuild and wakes the waiting browsers.
     pub(crate) fn increment(&self) {
         *self.count.lock().unwrap_or_else(PoisonError::into_inner) += 1;
@@ -68,9 +62,6 @@ fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildState) -> std::
     let mut words = request.split(' ');
     let (method, target) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    if path.starts_with("/guides/") && path.ends_with(".json") {
-        builds.guides_written.wait();
-    }
     let (status, kind, body) = if !["GET", "HEAD"].contains(&method) {
         ("405 Method Not Allowed", "text/plain", Vec::new())
     } else if path == "/.build" {
@@ -177,19 +168,5 @@ mod tests {
         let waiting = request("/.build?0");
         builds.increment();
         assert!(response(waiting).ends_with("\r\n\r\n1"));
-    }
-
-    #[test]
-    fn a_request_for_the_index_of_guides_waits_until_it_is_written() {
-        let site = std::env::temp_dir().join(format!("lightcone-guides-{}", std::process::id()));
-        std::fs::create_dir_all(site.join("guides")).expect("the temporary folder is writable");
-        let builds = Arc::default();
-        let request = start(&site, &builds);
-        let waiting = request("/guides/index.json");
-        assert!(response(request("/guides/tour.txt")).starts_with("HTTP/1.1 404"));
-        std::fs::write(site.join("guides/index.json"), "written later").expect("the folder is writable");
-        builds.release_guides();
-        assert!(response(waiting).ends_with("written later"));
-        let _ = std::fs::remove_dir_all(site);
     }
 }

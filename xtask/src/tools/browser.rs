@@ -22,25 +22,19 @@ const NAMES: [&str; 9] = [
 
 type Variables<'a> = &'a dyn Fn(&str) -> Option<PathBuf>;
 
-/// Finds a Chromium, Chrome or Edge. Tries `LIGHTCONE_CHROMIUM`, the headless shell, an installed browser, Playwright's
-/// own, then Debian's chromium. As root on Debian, missing packages are installed.
-pub(crate) fn find(root: &Path) -> Result<PathBuf, String> {
+/// Finds a Chromium, Chrome or Edge. Tries `LIGHTCONE_CHROMIUM`, the headless shell, an installed browser, then Debian's
+/// chromium. As root on Debian, missing packages are installed. With `None`, Playwright uses its own or says how to get it.
+pub(crate) fn find(root: &Path) -> Result<Option<PathBuf>, String> {
     let vars = |name: &str| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from);
     if let Some(named) = vars("LIGHTCONE_CHROMIUM") {
         return if named.is_file() {
-            Ok(named)
+            Ok(Some(named))
         } else {
             Err(format!("LIGHTCONE_CHROMIUM points to {}, which is not a file", named.display()))
         };
     }
     let shell = on_path(SHELL).or_else(|| from_apt(root, SHELL));
-    let found =
-        shell.or_else(|| installed(&vars)).or_else(|| playwrights_own(&vars)).or_else(|| from_apt(root, "chromium"));
-    found.ok_or_else(|| {
-        "no browser found: install Chromium, Chrome or Edge, set \
-             LIGHTCONE_CHROMIUM, or test with --without-browser"
-            .to_string()
-    })
+    Ok(shell.or_else(|| installed(&vars)).or_else(|| from_apt(root, "chromium")))
 }
 
 fn installed(vars: Variables) -> Option<PathBuf> {
@@ -88,54 +82,6 @@ fn usual_places(os: &str, vars: Variables) -> Vec<PathBuf> {
     places
 }
 
-/// The newest Chromium that Playwright has downloaded.
-fn playwrights_own(vars: Variables) -> Option<PathBuf> {
-    let registry = playwright_registry(std::env::consts::OS, vars)?;
-    let mut folders: Vec<(u32, PathBuf)> = std::fs::read_dir(registry)
-        .ok()?
-        .flatten()
-        .filter_map(|entry| {
-            let name = entry.file_name();
-            let (kind, revision) = name.to_str()?.rsplit_once('-')?;
-            let wanted = kind == "chromium" || kind == "chromium_headless_shell";
-            Some((revision.parse().ok().filter(|_| wanted)?, entry.path()))
-        })
-        .collect();
-    folders.sort();
-    folders.into_iter().rev().find_map(|(_, folder)| program_in(&folder))
-}
-
-fn playwright_registry(os: &str, vars: Variables) -> Option<PathBuf> {
-    if let Some(named) = vars("PLAYWRIGHT_BROWSERS_PATH") {
-        return Some(named);
-    }
-    let base = match os {
-        "windows" => vars("LOCALAPPDATA"),
-        "macos" => vars("HOME").map(|home| home.join("Library/Caches")),
-        _ => vars("XDG_CACHE_HOME").or_else(|| vars("HOME").map(|home| home.join(".cache"))),
-    };
-    base.map(|folder| folder.join("ms-playwright"))
-}
-
-/// The executable in a folder such as `chromium-1200`. Its location varies by system and version.
-fn program_in(folder: &Path) -> Option<PathBuf> {
-    let inside = std::fs::read_dir(folder).ok()?.flatten().map(|e| e.path());
-    inside.filter(|path| path.is_dir()).find_map(|path| {
-        [
-            "chrome",
-            "chrome.exe",
-            "headless_shell",
-            "chrome-headless-shell",
-            "chrome-headless-shell.exe",
-            "Chromium.app/Contents/MacOS/Chromium",
-            "Google Chrome for Testing.app/Contents/MacOS/Google Chrome for Testing",
-        ]
-        .iter()
-        .map(|name| path.join(name))
-        .find(|file| file.is_file())
-    })
-}
-
 /// Tries to install a browser with apt. Older Debian releases lack some packages.
 fn from_apt(root: &Path, package: &str) -> Option<PathBuf> {
     debian::apt(root, &format!("Installing Debian's {package} for the tests."), &[package]);
@@ -163,14 +109,5 @@ mod tests {
         let chrome = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
         assert!(mac.iter().any(|p| p == Path::new(chrome)));
         assert!(usual_places("linux", &|_| None).contains(&PathBuf::from("/usr/bin/chromium")));
-    }
-
-    #[test]
-    fn playwrights_registry_can_be_named() {
-        let home = |name: &str| (name == "HOME").then(|| PathBuf::from("home"));
-        let place = Path::new("home").join(".cache").join("ms-playwright");
-        assert_eq!(playwright_registry("linux", &home), Some(place));
-        let named = |name: &str| (name == "PLAYWRIGHT_BROWSERS_PATH").then(|| PathBuf::from("browsers"));
-        assert_eq!(playwright_registry("macos", &named), Some(PathBuf::from("browsers")));
     }
 }

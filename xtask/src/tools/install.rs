@@ -1,5 +1,6 @@
-//! The tool cache: one folder for each tool and version, installed atomically.
+//! The cache: one folder for each tool, interpreter or set of compiled crates, installed atomically.
 
+use crate::files;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -32,19 +33,13 @@ fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<
 pub(crate) fn install(name: &str, fill: impl FnOnce(&Path) -> Result<(), String>) -> Result<PathBuf, String> {
     let cache = cache_folder()?;
     let target = cache.join(name);
-    let partial = cache.join(format!("{name}.tmp-{}", std::process::id()));
-    let error = |what: &Path, e: std::io::Error| format!("cannot write {}: {e}", what.display());
-    std::fs::create_dir_all(&cache).map_err(|e| error(&cache, e))?;
+    let partial = files::temporary_beside(&target);
     remove_stale(&cache);
-    let _ = std::fs::remove_dir_all(&partial);
-    std::fs::create_dir_all(&partial).map_err(|e| error(&partial, e))?;
-    if let Err(e) = fill(&partial) {
-        let _ = std::fs::remove_dir_all(&partial);
-        return Err(e);
-    }
-    // Any existing install is broken, or the caller would have used it.
-    let _ = std::fs::remove_dir_all(&target);
-    std::fs::rename(&partial, &target).map_err(|e| error(&target, e))?;
+    files::remove_folder(&partial)?;
+    std::fs::create_dir_all(&partial).map_err(|e| files::error("make", &partial, &e))?;
+    // Any existing install is broken or outdated, or the caller would have used it.
+    let result = fill(&partial).and_then(|()| files::replace_folder(&target, &partial));
+    result.and(files::remove_folder(&partial))?;
     Ok(target)
 }
 

@@ -1,6 +1,7 @@
 //! Node and the npm packages of the browser tests and linters. Only tests and `dist` use them.
 
-use super::version_in;
+use super::{browser, version_in};
+use crate::files;
 use crate::process::{command, output, run};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -31,38 +32,29 @@ pub(crate) fn packages(root: &Path) -> Result<PathBuf, String> {
         ));
     }
     let folder = root.join("e2e");
-    let lock = std::fs::read(folder.join("package-lock.json"))
-        .map_err(|e| format!("cannot read e2e/package-lock.json: {e}"))?;
+    let lock = files::read(&folder.join("package-lock.json"))?;
     // A copy of the lock file, written last, marks a complete install.
     let stamp = folder.join("node_modules").join(".lightcone-lock.json");
     if std::fs::read(&stamp).is_ok_and(|done| done == lock) {
         return Ok(folder);
     }
     run(&mut npm(&folder, &["ci", "--no-audit", "--no-fund"]))?;
-    std::fs::write(&stamp, lock).map_err(|e| format!("cannot write {}: {e}", stamp.display()))?;
+    files::write(&stamp, lock)?;
     Ok(folder)
 }
 
-/// Playwright with these arguments. Its script runs in Node directly: npx would be a batch file
+/// Playwright with these arguments, its packages and a browser. Its script runs in Node directly: npx would be a batch file
 /// on Windows and may try to download.
-pub(crate) fn playwright(folder: &Path, args: &[&str]) -> Command {
-    let script = folder.join("node_modules/@playwright/test/cli.js");
-    let mut node = command(folder, "node", &[]);
-    node.arg(script).args(args);
-    node.env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1");
-    node
+pub(crate) fn playwright(root: &Path, args: &[&str]) -> Result<Command, String> {
+    let mut node = command(&packages(root)?, "node", &["node_modules/@playwright/test/cli.js"]);
+    node.args(args).envs(browser::find(root)?.map(|browser| ("LIGHTCONE_CHROMIUM_PATH", browser)));
+    Ok(node)
 }
 
-/// The command that type-checks the tests.
-pub(crate) fn type_check(folder: &Path) -> Command {
-    let mut node = command(folder, "node", &[]);
-    node.arg(folder.join("node_modules/typescript/bin/tsc"));
-    node.args(["--noEmit", "--project", "."]);
-    node
-}
-
-/// The commands that run ESLint and type-check the site's JavaScript. Both skip the files in `e2e/lint/exempt.js`.
-pub(crate) fn linters(root: &Path) -> [Command; 2] {
+/// The commands that run ESLint, and type-check the site's JavaScript and the tests. The first two skip the files in
+/// `e2e/lint/exempt.js`.
+pub(crate) fn linters(root: &Path) -> [Command; 3] {
     let eslint = ["e2e/node_modules/eslint/bin/eslint.js", "--config=e2e/lint/eslint.config.js", "--max-warnings=0"];
-    [command(root, "node", &eslint), command(root, "node", &["e2e/lint/check-types.js"])]
+    let tests = ["e2e/node_modules/typescript/bin/tsc", "--noEmit", "--project", "e2e"];
+    [&eslint[..], &["e2e/lint/check-types.js"], &tests].map(|args| command(root, "node", args))
 }

@@ -4,6 +4,7 @@
 
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::Failure;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::Guide;
 use lightcone_guides::submission::SavedRun;
 use std::io;
@@ -32,7 +33,7 @@ impl Worker {
 /// The child's side.
 pub(super) fn serve() -> Result<(), Failure> {
     let parent = Parent::connect()?;
-    let assignment = Guide::parse(&parent.receive::<String>()?).map_err(|_| Parent::misuse())?;
+    let assignment = Guide::parse(BUILT_IN, &parent.receive::<String>()?).map_err(|_| Parent::misuse())?;
     parent.send(&())?;
     loop {
         let (task, run): (usize, String) = parent.receive()?;

@@ -25,7 +25,7 @@ use axis::StepAxis;
 use clocks::ShownClocks;
 use labels::{LABEL_GAP_PX, LabelSlot, TEXT_MAX_PX};
 use lightcone_base::format::pluralize;
-use lightcone_log_import::{ClockKind, EventPlacement, Execution};
+use lightcone_execution::{ClockKind, EventPlacement, Execution};
 use lightcone_trace::RecordKind;
 use screen::{HostLanes, ScreenGeometry};
 use std::collections::{BTreeMap, BTreeSet};

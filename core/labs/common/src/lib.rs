@@ -14,6 +14,7 @@ pub mod exclusion;
 pub mod former_names;
 pub mod held_back;
 pub mod labels;
+pub mod legacy_moment_names;
 pub mod lock_band;
 pub mod number_set;
 pub mod peers;

@@ -3,13 +3,12 @@
 mod crash;
 mod snooping;
 
-use super::labels;
 use super::line::{Line, LineContent, WriteId};
 use super::note::{ChangeCause, CoherenceMiss, LineChange, LineSource, ServedAccess};
 use super::setup::InitialLine;
 use super::{
     Access, CacheStats, Ctx, Disk, Effects, LineTransition, Mesi, Message, Note, Request, SnoopResponse, Timer, Txn,
-    Write,
+    Write, labels,
 };
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_coherence::{

@@ -62,7 +62,8 @@ pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Resul
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lightcone_coherence::{CoherenceProtocol, SharingPattern, SnoopingBus, TraceGenerator};
+    use lightcone_coherence::{CoherenceProtocol, SnoopingBus};
+    use lightcone_memory_trace::{SharingPattern, TraceGenerator};
 
     fn counter_cells(run: &lightcone_engine::Run) -> Vec<String> {
         let panels = run.panels();

@@ -1,8 +1,7 @@
 //! Explanations of events, in terms of the transition table.
 
-use super::labels;
 use super::note::{ChangeCause, CoherenceMiss, CommitNote, LineChange, LineSource, ServedAccess, SharingKind};
-use super::{Ctx, Note};
+use super::{Ctx, Note, labels};
 use lightcone_coherence::{CacheEvent, CoherenceProtocol, LineState, Transaction};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_trace::NodeId;

@@ -61,8 +61,6 @@ mod setup;
 mod situations;
 mod spec;
 mod stored_message;
-#[cfg(test)]
-mod tests;
 
 use borsh::BorshSerialize;
 use broker::{Broker, SharedStore};
@@ -95,11 +93,6 @@ pub struct Queue;
 
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<Queue> = LabFor::with(Capabilities { history: true, ..Capabilities::NONE });
-
-#[cfg(test)]
-fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
-    lightcone_scenario::Scenario::parse(text, &[&LAB])
-}
 
 type Ctx = Context<Queue>;
 type Effects = Out<Queue>;

@@ -25,7 +25,8 @@ pub fn sampled_cases<T>(cases: impl IntoIterator<Item = T>) -> Vec<T> {
     evenly_spaced(cases, LIST_SHARE_FACTOR * cases_percent())
 }
 
-fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec<T> {
+/// This percentage of the cases, and at least one.
+pub fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec<T> {
     let kept = (0u64..).zip(cases).filter(|(index, _)| index * percent % 100 < percent);
     kept.map(|(_, case)| case).collect()
 }
@@ -33,17 +34,4 @@ fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec<T> 
 /// Whether more than the full suite is requested. Exhaustive tests then raise their bounds.
 pub fn exceeds_full_suite() -> bool {
     cases_percent() > 100
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_sample_has_at_least_one_case_and_at_most_all() {
-        assert_eq!(evenly_spaced(0..50, 1), [0]);
-        assert_eq!(evenly_spaced(0..50, 5), [0, 20, 40]);
-        assert_eq!(evenly_spaced(0..3, 100), [0, 1, 2]);
-        assert_eq!(evenly_spaced(0..3, 1_000), [0, 1, 2]);
-    }
 }

@@ -6,7 +6,7 @@ mod cases;
 mod failing_runs;
 pub mod stories;
 
-pub use cases::{exceeds_full_suite, sampled_cases, scaled_cases};
+pub use cases::{evenly_spaced, exceeds_full_suite, sampled_cases, scaled_cases};
 pub use failing_runs::{Bug, FailingRuns};
 
 use lightcone_base::json::InputError;
@@ -51,6 +51,11 @@ pub fn timed_actions_json(actions: &[(impl Display, impl Display)]) -> String {
 /// Formats microseconds as the scenario format's decimal milliseconds.
 pub fn format_ms(us: u64) -> String {
     format!("{}.{:03}", us / 1000, us % 1000)
+}
+
+/// The folder of a built-in lab's crate.
+pub fn lab_folder(id: &str) -> String {
+    format!("{}/../{id}", env!("CARGO_MANIFEST_DIR"))
 }
 
 /// Compares a dialogue with `src/golden/NAME.txt` in a lab's folder. `UPDATE_EXPECT=1` rewrites the file.

@@ -47,7 +47,7 @@ macro_rules! define_assert_story {
                     "network":{{"delay_ms":{{"uniform":[10,12]}}}},"acts":[{actions}],"until_ms":2000}}"#
             );
             let story = $crate::stories::story_text(&lightcone_engine::run($crate::valid_scenario($parse, &text)));
-            $crate::assert_golden(env!("CARGO_MANIFEST_DIR"), &format!("story-{name}"), &story);
+            $crate::assert_golden(&$crate::lab_folder($lab), &format!("story-{name}"), &story);
         }
     };
 }

@@ -1,8 +1,5 @@
 //! Episodes: each multicast with its acknowledgements or its number, who holds it back, and its place in the order.
 
-#[cfg(test)]
-mod tests;
-
 use super::note::{BlockedHead, Note};
 use super::sequencer::SEQUENCER;
 use super::{Message, Multicast, Order, TotalOrder, account};

@@ -41,8 +41,6 @@ mod script;
 mod sequencer;
 mod setup;
 mod spec;
-#[cfg(test)]
-mod tests;
 
 use account::BalanceChange;
 use borsh::BorshSerialize;
@@ -68,11 +66,6 @@ pub struct TotalOrder;
 
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<TotalOrder> = LabFor::NEW;
-
-#[cfg(test)]
-fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
-    lightcone_scenario::Scenario::parse(text, &[&LAB])
-}
 
 /// An application message, identified by its origin and that process's sequence number.
 #[derive(Clone, Debug, BorshSerialize)]

@@ -1,8 +1,5 @@
 //! Episodes: each local event, and each message with what its receivers learn.
 
-#[cfg(test)]
-mod tests;
-
 use super::{ClockChange, VectorClocks};
 use lightcone_base::clock::format_vector;
 use lightcone_base::format::capitalised;

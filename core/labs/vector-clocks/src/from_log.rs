@@ -1,8 +1,8 @@
 //! Converts a user's log into a scenario with the same events and messages, so that the user can inject faults.
 
 use lightcone_base::json::{JsonObject, millis_text, quote};
+use lightcone_execution::{ClockKind, Execution};
 use lightcone_lab_common::peers::PROCESSES_MAX;
-use lightcone_log_import::{ClockKind, Execution};
 
 /// Maximum number of events converted to actions. Keeps the run and its file readable.
 const EVENTS_MAX: usize = 300;
@@ -88,37 +88,4 @@ fn request_json(host: usize, op: &str, args: &str) -> String {
 fn action_json(at_us: u64, kind: &str, json: &str) -> String {
     let action = JsonObject::new().raw(kind, json).end();
     JsonObject::new().raw("at_ms", &millis_text(at_us)).raw("act", &action).end()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use lightcone_log_import::{LogFormat, read_with_format};
-
-    #[test]
-    fn the_scenario_preserves_the_logs_happened_before_order() {
-        let text = "anna send 1\nben thinks\nben receive 1\nben send 2\ncleo receive 2\nanna receive 2\nanna rests\ncleo send 3\nben receive 3\n";
-        let log = read_with_format(text, 1, LogFormat::Plain);
-        let execution = &log.executions[0];
-        let scenario = crate::parse(&scenario_json(execution).expect("a scenario")).expect("it is one");
-        assert_eq!(scenario.title, "From a log: P1 is anna, P2 is ben, P3 is cleo");
-        let run = lightcone_engine::run(scenario);
-        let events: Vec<u32> = (0..run.trace().len()).filter(|id| run.trace().record(*id).kind.ticks()).collect();
-        assert_eq!(events.len(), execution.events.len());
-        let clocks: Vec<_> =
-            events.iter().map(|id| run.trace().vector(run.trace().record(*id)).expect("a clock")).collect();
-        let less = |a: &[u32], b: &[u32]| a != b && a.iter().zip(b).all(|(a, b)| a <= b);
-        let before = clocks.iter().map(|a| clocks.iter().filter(|b| less(a, b)).count() as u64).sum::<u64>();
-        assert_eq!(before, execution.pairs().happens_before);
-        assert!(run.violations().is_empty());
-    }
-
-    #[test]
-    fn unsupported_logs_are_rejected_with_a_reason() {
-        let many: String = (0..27).map(|n| format!("h{n} {{\"h{n}\":1}} x\n")).collect();
-        for (text, expected) in [("a 1 x\nb 2 y\n", "Lamport"), (&many, "at most 26 processes")] {
-            let log = read_with_format(text, 1, LogFormat::detect(text).expect("a form"));
-            assert!(scenario_json(&log.executions[0]).expect_err("it cannot").contains(expected));
-        }
-    }
 }

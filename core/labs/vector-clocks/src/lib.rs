@@ -23,8 +23,6 @@ mod scenarios;
 mod script;
 mod setup;
 mod spec;
-#[cfg(test)]
-mod tests;
 
 use borsh::BorshSerialize;
 use lightcone_base::clock;
@@ -52,11 +50,6 @@ pub struct VectorClocks;
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<VectorClocks> =
     LabFor::with(Capabilities { log: Some(from_log::scenario_json), drawing: true, ..Capabilities::NONE });
-
-#[cfg(test)]
-fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
-    lightcone_scenario::Scenario::parse(text, &[&LAB])
-}
 
 /// A payload with the sender's clock.
 #[derive(Clone, Debug, BorshSerialize)]

@@ -1,7 +1,8 @@
 //! Logs that name their parts: JSON objects, and tables with a header.
 
-use super::vocabulary::{RECEIVE_STEMS, SEND_STEMS, Words, is_process_noun};
-use crate::execution::LogEvent;
+use super::vocabulary::{RECEIVE_STEMS, SEND_STEMS};
+use lightcone_execution::LogEvent;
+use lightcone_execution::text::{Words, is_process_noun};
 
 const SENDER_KEYS: Words = Words("from src source sender peer");
 const RECEIVER_KEYS: Words = Words("to dst dest destination receiver recipient target peer");

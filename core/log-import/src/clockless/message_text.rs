@@ -1,11 +1,11 @@
 //! Reads what the text of an event says about a message.
 
-use super::host_names::HostNames;
-use super::tokens::{Token, tokenize};
 use super::vocabulary::{
-    ANSWER_STEMS, ASKING_VERBS, BROADCAST_TARGETS, FAILURES, FILLERS, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS,
-    NEGATIONS, QUANTITIES, RECEIVE_STEMS, REPLY_STEMS, SEND_STEMS, SYNONYMS, Words, is_process_noun, is_receive_verb,
-    is_send_verb,
+    ANSWER_STEMS, ASKING_VERBS, FAILURES, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS, RECEIVE_STEMS, REPLY_STEMS,
+    SEND_STEMS, SYNONYMS, is_receive_verb, is_send_verb,
+};
+use lightcone_execution::text::{
+    BROADCAST_TARGETS, FILLERS, HostNames, NEGATIONS, QUANTITIES, Token, Words, is_process_noun, tokenize,
 };
 
 /// A verb that comes later than this belongs to a remark, not to the event.

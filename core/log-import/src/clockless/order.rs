@@ -1,16 +1,11 @@
 //! Orders the events of a log without clocks, and pairs sends with receives.
 
 use super::fields::complete_text;
-use super::host_names::HostNames;
 use super::message_text::{MessageEnd, read_message_end};
-use super::timestamp::{SECOND, parse_time, shorten_time};
-use super::tokens::tokenize;
-use super::vocabulary::Words;
-use crate::execution::{Execution, LogEvent};
+use lightcone_execution::text::{HostNames, SECOND, Words, parse_time, tokenize};
+use lightcone_execution::{EventOrder, Execution, InferredMessage, LogEvent};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// The keys for a time in JSON and in expressions.
-pub(crate) const TIME_KEYS: Words = Words("time t timestamp ts @timestamp date asctime time_ms");
 /// How many messages to a host are remembered. Older ones count as never received.
 const INBOX_MAX: usize = 64;
 /// Every broadcast is offered to every host, so more hosts than this get no arrows.
@@ -18,112 +13,56 @@ const HOSTS_MAX: usize = 200;
 /// With this many lines for each host, the hosts do not follow each other by chance.
 const CHANCE_LINES_MAX: usize = 5;
 
-/// What orders the events of different hosts in a log without clocks.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum EventOrder {
-    #[default]
-    Lines,
-    Times,
-    /// The log has all lines of one host after another and no times, so only messages relate them.
-    Messages,
-}
-
-impl EventOrder {
-    /// What the order follows, for a sentence.
-    pub fn source(self) -> &'static str {
-        match self {
-            EventOrder::Lines => "the lines",
-            EventOrder::Times => "the times",
-            EventOrder::Messages => "only the arrows",
+/// Sorts hosts and events, and infers the messages.
+pub(crate) fn infer_order(execution: &mut Execution) {
+    sort_hosts(execution);
+    execution.events.iter_mut().for_each(complete_text);
+    let times = comparable_times(&execution.events, execution.hosts.len());
+    let mut names = HostNames::new(&execution.hosts);
+    // A program that counts its peers from 0 does not mean the files node1 and node2 by 1 and 2.
+    let mentions_zero = |event: &LogEvent| {
+        event.text.contains(" 0")
+            && read_message_end(&event.text, event.host, &names).is_some()
+            && tokenize(&event.text, 0)
+                .windows(2)
+                .any(|pair| Words("to from").contains(pair[0].text) && pair[1].text == "0")
+    };
+    names.accepts_bare_numbers = names.find("0").is_some() || !execution.events.iter().any(mentions_zero);
+    let ends = execution
+        .events
+        .iter()
+        .map(|event| read_message_end(&event.text, event.host, &names).filter(|_| execution.hosts.len() <= HOSTS_MAX));
+    let mut matcher = Matcher::new(&execution.events, ends.collect(), execution.hosts.len());
+    let is_by_host = matcher.is_one_host_after_another();
+    execution.order = match times {
+        Some(_) => EventOrder::Times,
+        None if is_by_host => EventOrder::Messages,
+        None => EventOrder::Lines,
+    };
+    let times = times.unwrap_or_else(|| vec![0; execution.events.len()]);
+    let mut indices: Vec<usize> = (0..execution.events.len()).collect();
+    indices.sort_by_key(|n| times[*n]);
+    for simultaneous in indices.chunk_by(|a, b| times[*a] == times[*b]) {
+        if is_by_host {
+            matcher.interleave(simultaneous);
+        } else {
+            simultaneous.iter().for_each(|n| matcher.take(*n));
         }
     }
+    let (order, messages) = matcher.finish();
+    let mut events: Vec<Option<LogEvent>> = std::mem::take(&mut execution.events).into_iter().map(Some).collect();
+    execution.events = order.into_iter().filter_map(|n| events[n].take()).collect();
+    execution.messages = messages.iter().filter_map(|message| message.send.zip(message.receive)).collect();
+    execution.inferred = messages;
 }
 
-/// A message that the text of one or two events describes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct InferredMessage {
-    pub from: u32,
-    pub to: u32,
-    /// The events. At least one is in the log.
-    pub send: Option<u32>,
-    pub receive: Option<u32>,
-    /// Such as "RequestVote". May be empty.
-    pub kind: String,
-}
-
-impl Execution {
-    /// Sorts hosts and events, and infers the messages.
-    pub(crate) fn infer_order(&mut self) {
-        self.sort_hosts();
-        self.events.iter_mut().for_each(complete_text);
-        let times = comparable_times(&self.events, self.hosts.len());
-        let mut names = HostNames::new(&self.hosts);
-        // A program that counts its peers from 0 does not mean the files node1 and node2 by 1 and 2.
-        let mentions_zero = |event: &LogEvent| {
-            event.text.contains(" 0")
-                && read_message_end(&event.text, event.host, &names).is_some()
-                && tokenize(&event.text, 0)
-                    .windows(2)
-                    .any(|pair| Words("to from").contains(pair[0].text) && pair[1].text == "0")
-        };
-        names.accepts_bare_numbers = names.find("0").is_some() || !self.events.iter().any(mentions_zero);
-        let ends = self
-            .events
-            .iter()
-            .map(|event| read_message_end(&event.text, event.host, &names).filter(|_| self.hosts.len() <= HOSTS_MAX));
-        let mut matcher = Matcher::new(&self.events, ends.collect(), self.hosts.len());
-        let is_by_host = matcher.is_one_host_after_another();
-        self.order = match times {
-            Some(_) => EventOrder::Times,
-            None if is_by_host => EventOrder::Messages,
-            None => EventOrder::Lines,
-        };
-        let times = times.unwrap_or_else(|| vec![0; self.events.len()]);
-        let mut indices: Vec<usize> = (0..self.events.len()).collect();
-        indices.sort_by_key(|n| times[*n]);
-        for simultaneous in indices.chunk_by(|a, b| times[*a] == times[*b]) {
-            if is_by_host {
-                matcher.interleave(simultaneous);
-            } else {
-                simultaneous.iter().for_each(|n| matcher.take(*n));
-            }
-        }
-        let (order, messages) = matcher.finish();
-        let mut events: Vec<Option<LogEvent>> = std::mem::take(&mut self.events).into_iter().map(Some).collect();
-        self.events = order.into_iter().filter_map(|n| events[n].take()).collect();
-        self.messages = messages.iter().filter_map(|message| message.send.zip(message.receive)).collect();
-        self.inferred = messages;
-    }
-
-    /// Sorts "S2" before "S10".
-    fn sort_hosts(&mut self) {
-        let key = |name: &str| -> Vec<(usize, String)> {
-            let width = |is_number: bool, text: &str| if is_number { text.len() } else { usize::MAX };
-            tokenize(name, 0)
-                .iter()
-                .map(|token| (width(token.is_number, token.text), token.text.to_lowercase()))
-                .collect()
-        };
-        self.sort_hosts_by(key);
-    }
-}
-
-impl LogEvent {
-    /// The event's timestamp as the log writes it.
-    pub fn time(&self) -> Option<&str> {
-        self.fields.iter().find(|(name, _)| TIME_KEYS.contains(name)).map(|(_, value)| value.as_str())
-    }
-
-    /// The timestamp in microseconds from some origin. `None` for a bare number, whose unit is unknown.
-    pub fn time_us(&self) -> Option<u64> {
-        let time = self.time().filter(|time| time.contains(':') || time.ends_with('s'))?;
-        (parse_time(time)? / 1_000).try_into().ok()
-    }
-
-    /// The timestamp without its date and time zone, to the millisecond.
-    pub fn short_time(&self) -> Option<&str> {
-        self.time().map(shorten_time)
-    }
+/// Sorts "S2" before "S10".
+fn sort_hosts(execution: &mut Execution) {
+    let key = |name: &str| -> Vec<(usize, String)> {
+        let width = |is_number: bool, text: &str| if is_number { text.len() } else { usize::MAX };
+        tokenize(name, 0).iter().map(|token| (width(token.is_number, token.text), token.text.to_lowercase())).collect()
+    };
+    execution.sort_hosts_by(key);
 }
 
 /// A time for each event that never falls at a host. `None` if most events have none, or if a clock starts again.

@@ -1,14 +1,15 @@
 //! Guesses which word of a line names its process.
 
+use super::line_prefix::{container_name, is_logger_word};
 use super::timestamp::TimestampFinder;
-use super::tokens::{EXAMINED_BYTES, Token, container_name, is_logger_word, tokenize};
-use super::vocabulary::{
-    CLOCK_WORDS, FILLERS, OTHER_NOUNS, QUANTITIES, ROLES, is_process_noun, is_receive_verb, is_send_verb,
-};
+use super::vocabulary::{CLOCK_WORDS, is_receive_verb, is_send_verb};
 use crate::clock::{ParsedClock, find_clocks};
 use crate::corrections::word_before;
 use crate::format::{range_in, split_words};
 use lightcone_base::decode::truncate_to_bytes;
+use lightcone_execution::text::{
+    EXAMINED_BYTES, FILLERS, OTHER_NOUNS, QUANTITIES, ROLES, Token, is_process_noun, tokenize,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;

@@ -5,7 +5,8 @@ use super::LogFormat;
 use super::position::EventRanges;
 use crate::clock::ParsedClock;
 use crate::clock::columns::{ListClockEvent, assign_columns};
-use crate::clockless::{guess_processes, is_logger_word, is_process_noun, is_role};
+use crate::clockless::{guess_processes, is_logger_word};
+use lightcone_execution::text::{is_process_noun, is_role};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A number this large is a time.

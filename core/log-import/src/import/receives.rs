@@ -1,7 +1,8 @@
 //! Finds receives that did not merge the message's clock. Such clocks agree with each other, but not with the text.
 
-use crate::clockless::{Action, HostNames, read_message_end};
-use crate::execution::{ClockKind, Execution, Warning};
+use crate::clockless::{Action, read_message_end};
+use lightcone_execution::text::HostNames;
+use lightcone_execution::{ClockKind, Execution, Warning};
 use std::collections::{BTreeMap, VecDeque};
 
 pub(super) fn check_merges(execution: &mut Execution) {

@@ -1,10 +1,12 @@
 //! Builds an execution incrementally, before all its hosts are known.
 
+use crate::clock::ParsedClock;
 use crate::clock::columns::{ListClockEvent, assign_columns};
-use crate::clock::{ParsedClock, VectorClock};
-use crate::execution::{ClockKind, Execution, LogEvent, Warning};
-use crate::messages::EventPlacement;
+use crate::clockless::infer_order;
+use crate::validation::check_vector_clocks;
+use crate::version_vectors::{counts_only_writes, match_writes};
 use lightcone_base::format::shorten;
+use lightcone_execution::{ClockKind, EventPlacement, Execution, LogEvent, VectorClock, Warning};
 use std::collections::BTreeMap;
 
 /// Limit on the total entries of clocks computed from messages. Bounds memory for logs with thousands of hosts.
@@ -184,128 +186,126 @@ impl ExecutionBuilder {
         if self.has_vectors || execution.events.is_empty() {
             execution.lamport = Vec::new();
             execution.sort_hosts_by(|host| self.columns.get(host));
-            if self.counts_only_writes.unwrap_or_else(|| execution.counts_only_writes()) {
-                execution.match_writes();
-                execution.order_by_messages();
+            if self.counts_only_writes.unwrap_or_else(|| counts_only_writes(&execution)) {
+                match_writes(&mut execution);
+                order_by_messages(&mut execution);
             } else {
-                execution.check_vector_clocks();
+                check_vector_clocks(&mut execution);
             }
         } else if !self.sent.is_empty() || !self.received.is_empty() {
-            execution.match_messages(&self.sent, self.received);
+            match_messages(&mut execution, &self.sent, self.received);
         } else if !execution.lamport.is_empty() {
             execution.clocks = ClockKind::Lamport;
-            execution.assign_sequence_clocks();
+            assign_sequence_clocks(&mut execution);
         } else {
             execution.clocks = ClockKind::Inferred;
-            execution.infer_order();
-            execution.compute_clocks(&execution.placements());
+            infer_order(&mut execution);
+            let placements = execution.placements();
+            compute_clocks(&mut execution, &placements);
             execution.set_default_bands();
             if !self.lamport_by_line.is_empty() {
                 execution.lamport =
                     execution.events.iter().map(|event| *self.lamport_by_line.get(&event.line).unwrap_or(&0)).collect();
             }
         }
-        execution.check_lamport_clocks();
+        check_lamport_clocks(&mut execution);
         execution.impossible.sort_by_key(|warning| warning.line);
         execution.gaps.sort_by_key(|warning| warning.line);
         execution
     }
 }
 
-impl Execution {
-    /// Gives each event a clock with one entry: its sequence number at its host.
-    fn assign_sequence_clocks(&mut self) {
-        let mut counts = vec![0; self.hosts.len()];
-        for event in &mut self.events {
-            let count = &mut counts[event.host as usize];
-            *count += 1;
-            event.clock = VectorClock::new(&[(event.host, *count)]);
+/// Gives each event a clock with one entry: its sequence number at its host.
+fn assign_sequence_clocks(execution: &mut Execution) {
+    let mut counts = vec![0; execution.hosts.len()];
+    for event in &mut execution.events {
+        let count = &mut counts[event.host as usize];
+        *count += 1;
+        event.clock = VectorClock::new(&[(event.host, *count)]);
+    }
+}
+
+/// Matches sends with receives, and computes vector clocks from them.
+fn match_messages(execution: &mut Execution, sent: &BTreeMap<String, u32>, received: Vec<(String, u32)>) {
+    for (id, to) in received {
+        let line = execution.events[to as usize].line;
+        match sent.get(&id) {
+            Some(from) if *from != to => execution.messages.push((*from, to)),
+            Some(_) => execution
+                .impossible
+                .push(Warning::new(line, &format!("message {id} is sent and received by the same event"))),
+            None => execution
+                .gaps
+                .push(Warning::new(line, &format!("message {id} is received, but its send is not in the log"))),
         }
     }
+    order_by_messages(execution);
+}
 
-    /// Matches sends with receives, and computes vector clocks from them.
-    fn match_messages(&mut self, sent: &BTreeMap<String, u32>, received: Vec<(String, u32)>) {
-        for (id, to) in received {
-            let line = self.events[to as usize].line;
-            match sent.get(&id) {
-                Some(from) if *from != to => self.messages.push((*from, to)),
-                Some(_) => self
-                    .impossible
-                    .push(Warning::new(line, &format!("message {id} is sent and received by the same event"))),
-                None => self
-                    .gaps
-                    .push(Warning::new(line, &format!("message {id} is received, but its send is not in the log"))),
+/// Drops the messages that would form a cycle, and computes vector clocks from the others.
+fn order_by_messages(execution: &mut Execution) {
+    execution.clocks = ClockKind::Messages;
+    let placements = execution.placements();
+    let (valid, early): (Vec<_>, Vec<_>) = std::mem::take(&mut execution.messages)
+        .into_iter()
+        .partition(|(from, to)| placements[*to as usize].heard.iter().any(|(source, _)| source == from));
+    execution.messages = valid;
+    for (from, to) in early {
+        let message =
+            format!("a message is received before it is sent on line {}", execution.events[from as usize].line);
+        execution.impossible.push(Warning::new(execution.events[to as usize].line, &message));
+    }
+    compute_clocks(execution, &placements);
+}
+
+/// Computes vector clocks from the messages.
+fn compute_clocks(execution: &mut Execution, placements: &[EventPlacement]) {
+    let mut order: Vec<u32> = (0..placements.len() as u32).collect();
+    order.sort_by_key(|n| placements[*n as usize].step);
+    let mut last: Vec<Vec<(u32, u64)>> = vec![Vec::new(); execution.hosts.len()];
+    let mut entries = 0;
+    for n in order {
+        let host = execution.events[n as usize].host;
+        let mut clock = std::mem::take(&mut last[host as usize]);
+        if entries < ENTRIES_MAX {
+            for (source, _) in &placements[n as usize].heard {
+                clock = merge_clocks(&clock, &execution.events[*source as usize].clock);
             }
         }
-        self.order_by_messages();
+        match clock.binary_search_by_key(&host, |(host, _)| *host) {
+            Ok(index) => clock[index].1 += 1,
+            Err(index) => clock.insert(index, (host, 1)),
+        }
+        entries += clock.len();
+        execution.events[n as usize].clock = VectorClock::new(&clock);
+        last[host as usize] = clock;
     }
+    if entries >= ENTRIES_MAX {
+        let message = "the vector clocks are incomplete because too many hosts communicate with each other";
+        execution.impossible.push(Warning::new(execution.events.last().map_or(1, |event| event.line), message));
+    }
+}
 
-    /// Drops the messages that would form a cycle, and computes vector clocks from the others.
-    fn order_by_messages(&mut self) {
-        self.clocks = ClockKind::Messages;
-        let placements = self.placements();
-        let (valid, early): (Vec<_>, Vec<_>) = std::mem::take(&mut self.messages)
-            .into_iter()
-            .partition(|(from, to)| placements[*to as usize].heard.iter().any(|(source, _)| source == from));
-        self.messages = valid;
-        for (from, to) in early {
+/// Checks that Lamport clocks increase at each host and along each message.
+fn check_lamport_clocks(execution: &mut Execution) {
+    if execution.lamport.is_empty() {
+        return;
+    }
+    let mut last = vec![0; execution.hosts.len()];
+    for (event, &value) in execution.events.iter().zip(&execution.lamport).filter(|(_, value)| **value > 0) {
+        let before = std::mem::replace(&mut last[event.host as usize], value);
+        if value <= before {
+            let host = &execution.hosts[event.host as usize];
+            let message = format!("{host}'s clock goes from {before} to {value}, but must increase with each event");
+            execution.impossible.push(Warning::new(event.line, &message));
+        }
+    }
+    for &(from, to) in &execution.messages {
+        let (sent, received) = (execution.lamport[from as usize], execution.lamport[to as usize]);
+        if received > 0 && received <= sent {
             let message =
-                format!("a message is received before it is sent on line {}", self.events[from as usize].line);
-            self.impossible.push(Warning::new(self.events[to as usize].line, &message));
-        }
-        self.compute_clocks(&placements);
-    }
-
-    /// Computes vector clocks from the messages.
-    fn compute_clocks(&mut self, placements: &[EventPlacement]) {
-        let mut order: Vec<u32> = (0..placements.len() as u32).collect();
-        order.sort_by_key(|n| placements[*n as usize].step);
-        let mut last: Vec<Vec<(u32, u64)>> = vec![Vec::new(); self.hosts.len()];
-        let mut entries = 0;
-        for n in order {
-            let host = self.events[n as usize].host;
-            let mut clock = std::mem::take(&mut last[host as usize]);
-            if entries < ENTRIES_MAX {
-                for (source, _) in &placements[n as usize].heard {
-                    clock = merge_clocks(&clock, &self.events[*source as usize].clock);
-                }
-            }
-            match clock.binary_search_by_key(&host, |(host, _)| *host) {
-                Ok(index) => clock[index].1 += 1,
-                Err(index) => clock.insert(index, (host, 1)),
-            }
-            entries += clock.len();
-            self.events[n as usize].clock = VectorClock::new(&clock);
-            last[host as usize] = clock;
-        }
-        if entries >= ENTRIES_MAX {
-            let message = "the vector clocks are incomplete because too many hosts communicate with each other";
-            self.impossible.push(Warning::new(self.events.last().map_or(1, |event| event.line), message));
-        }
-    }
-
-    /// Checks that Lamport clocks increase at each host and along each message.
-    fn check_lamport_clocks(&mut self) {
-        if self.lamport.is_empty() {
-            return;
-        }
-        let mut last = vec![0; self.hosts.len()];
-        for (event, &value) in self.events.iter().zip(&self.lamport).filter(|(_, value)| **value > 0) {
-            let before = std::mem::replace(&mut last[event.host as usize], value);
-            if value <= before {
-                let host = &self.hosts[event.host as usize];
-                let message =
-                    format!("{host}'s clock goes from {before} to {value}, but must increase with each event");
-                self.impossible.push(Warning::new(event.line, &message));
-            }
-        }
-        for &(from, to) in &self.messages {
-            let (sent, received) = (self.lamport[from as usize], self.lamport[to as usize]);
-            if received > 0 && received <= sent {
-                let message =
-                    format!("the clock is {received} on receipt, but must be greater than the send's clock, {sent}");
-                self.impossible.push(Warning::new(self.events[to as usize].line, &message));
-            }
+                format!("the clock is {received} on receipt, but must be greater than the send's clock, {sent}");
+            execution.impossible.push(Warning::new(execution.events[to as usize].line, &message));
         }
     }
 }

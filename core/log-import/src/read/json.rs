@@ -1,9 +1,9 @@
 //! JSON logs with one object per event, including Lightcone's own traces.
 
 use super::builder::{ExecutionBuilder, RawEvent};
-use crate::execution::Warning;
 use crate::field_names::{CLOCK_KEYS, EVENT_KEYS, HOST_KEYS, JsonFields, RECEIVE, SEND, is_json_document};
 use lightcone_base::json::split_records;
+use lightcone_execution::Warning;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 

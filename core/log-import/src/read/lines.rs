@@ -6,13 +6,15 @@ use super::json::value_text;
 use super::{ParsedLog, push_execution};
 use crate::clock::find_clocks;
 use crate::clockless::{
-    CLOCK_WORDS, Guess, PREFIX_FIELD, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, TIME_KEYS, container_name,
-    is_process_noun, letter_runs, list_examples, message_range, rank_processes,
+    CLOCK_WORDS, Guess, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, container_name, letter_runs,
+    list_examples, message_range, rank_processes,
 };
 use crate::corrections::{Corrections, LinePart, numbers, word_before};
 use crate::field_names::JsonFields;
 use crate::format::range_in;
 use crate::matches::ExecutionMatches;
+use lightcone_execution::PREFIX_FIELD;
+use lightcone_execution::text::{TIME_KEYS, is_process_noun};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

@@ -15,8 +15,8 @@ use self::lines::{LoggedMessage, read_messages};
 use self::matching::{find_partners, merge_logs};
 use super::builder::{ExecutionBuilder, RawEvent};
 use super::{LineCounter, ParsedLog};
-use crate::execution::{Execution, Warning};
 use crate::matches::ExecutionMatches;
+use lightcone_execution::{Execution, Warning};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With more clients, those of each node share a lane. Maelstrom opens up to three for each node, and another after

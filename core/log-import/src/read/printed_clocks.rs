@@ -7,12 +7,13 @@ use super::ParsedLog;
 use super::builder::{ExecutionBuilder, RawEvent};
 use super::lines::{Line, Lines, LogText};
 use crate::clock::columns::{ListClockEvent, assign_columns};
-use crate::clockless::{Action, CLOCK_WORDS, FILLERS, HostNames, Words, is_process_noun, letter_runs};
+use crate::clockless::{Action, CLOCK_WORDS, letter_runs};
 use crate::corrections::{LinePart, ValueRule};
 use crate::format::range_in;
 use crate::version_vectors::ReceiveCounts;
 use labels::{AFTER_WORDS, BEFORE_WORDS, Label, OWN_WORDS, PrintedClock};
 pub(crate) use labels::{Notation, rule_for_clock};
+use lightcone_execution::text::{FILLERS, HostNames, Words, is_process_noun};
 use std::collections::{BTreeMap, BTreeSet};
 
 const LABEL_FILLERS: Words = Words("time t msg value map with at is was and from to its the");

@@ -23,9 +23,8 @@ use self::span::{Nanos, Span};
 use self::tree::SpanTree;
 use super::ParsedLog;
 use super::builder::{ExecutionBuilder, RawEvent};
-use crate::clockless::EventOrder;
-use crate::execution::{Execution, Warning};
 use lightcone_base::format::with_thousands;
+use lightcone_execution::{EventOrder, Execution, Warning};
 
 /// Reads a file of spans whose first line has number `first_line`.
 pub(super) fn read(text: &str, first_line: usize) -> ParsedLog {

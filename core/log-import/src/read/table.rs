@@ -2,10 +2,11 @@
 
 use super::builder::{ExecutionBuilder, RawEvent};
 use super::{ParsedLog, push_execution};
-use crate::clockless::{TIME_FIELD, TIME_KEYS, TableColumns};
+use crate::clockless::{TIME_FIELD, TableColumns};
 use crate::corrections::{Corrections, LinePart};
 use crate::format::range_in;
 use lightcone_base::table::read_csv;
+use lightcone_execution::text::TIME_KEYS;
 
 /// `None` if the text has no header.
 pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> Option<ParsedLog> {

@@ -8,7 +8,7 @@ pub struct CommandSpec {
     /// One-sentence help text.
     pub says: &'static str,
     /// The kind of action it produces.
-    pub(super) action_kind: &'static str,
+    pub action_kind: &'static str,
     /// Positional arguments.
     pub(super) positional_args: &'static [PositionalArg],
     /// A fixed key and JSON value to add to the action.

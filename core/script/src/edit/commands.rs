@@ -8,7 +8,7 @@ use crate::print::with_time;
 use crate::source::{LineKind, lines};
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_engine::Run;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
 use lightcone_trace::ActionTime;
 use std::ops::Range;
@@ -73,6 +73,7 @@ fn refused_commands(compiled: &CompiledScript) -> Vec<Range<usize>> {
 
 /// Compiles a text without the commands from byte `from` on that fail, or that `is_dropped` picks among the refused ones.
 fn compile_dropping(
+    labs: Labs,
     mut text: String,
     previous: &Scenario,
     from: usize,
@@ -80,7 +81,7 @@ fn compile_dropping(
 ) -> Result<EditedScript> {
     let mut dropped = Vec::new();
     loop {
-        let result = compile_script(&text, Some(previous));
+        let result = compile_script(labs, &text, Some(previous));
         let impossible = match (&result, is_dropped) {
             (Err(error), _) => error.command.clone().filter(|span| span.start >= from),
             (Ok(compiled), Some(is_dropped)) => refused_commands(compiled)
@@ -98,12 +99,13 @@ fn compile_dropping(
 
 /// Like [`recompile`](super::recompile), but drops the commands that cannot happen under the new settings.
 #[split_point("script")]
-pub fn compile_possible(scenario: &Scenario) -> Result<EditedScript> {
-    compile_dropping(with_current_settings(scenario)?, scenario, 0, None)
+pub fn compile_possible(labs: Labs, scenario: &Scenario) -> Result<EditedScript> {
+    compile_dropping(labs, with_current_settings(labs, scenario)?, scenario, 0, None)
 }
 
 /// The same script with a line for each instant of its rows, so that another command can go between them.
 fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledScript> {
+    let labs = compiled.labs;
     let mut commands = String::from("hold\n");
     for instant in script.statements.chunk_by(|_, next| next.is_simultaneous).filter(|instant| instant[0].is_in_row) {
         commands += &instant.iter().map(|statement| statement.command.to_source()).collect::<Vec<_>>().join(" & ");
@@ -120,7 +122,7 @@ fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledSc
     }
     let mut scenario = compiled.scenario.clone();
     scenario.set_script(Some(replace_spans(text, replacements)));
-    compile_script(&with_current_settings(&scenario)?, Some(&scenario))
+    compile_script(labs, &with_current_settings(labs, &scenario)?, Some(&scenario))
 }
 
 /// Puts a line before a command, which may be in the middle of its own line. Returns the text and the new line's start.
@@ -143,8 +145,9 @@ fn is_until(statement: &Statement) -> bool {
 
 /// Adds a command to the script of `run`.
 pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: Insertion) -> Result<EditedScript> {
+    let labs = compiled.labs;
     let (scenario, mut text) = (&compiled.scenario, compiled.text().to_string());
-    let script = Script::parse(&text, Some(scenario))?;
+    let script = Script::parse(labs, &text, Some(scenario))?;
     let time = match insertion {
         Insertion::AtEnd => ActionTime::At(scenario.until_us),
         Insertion::Between(time) => time,
@@ -164,7 +167,7 @@ pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: In
     later.retain(|span| end.is_none_or(|end| end.span != *span));
     if script.statements.iter().any(|statement| statement.is_in_row && later.first() == Some(&statement.span)) {
         let edited = insert(&without_rows(compiled, &script)?, run, command, insertion)?;
-        return Ok(match with_rows_of(&text, &edited.compiled.scenario) {
+        return Ok(match with_rows_of(labs, &text, &edited.compiled.scenario) {
             Some(compiled) => EditedScript { compiled, added: None, ..edited },
             None => edited,
         });
@@ -190,7 +193,7 @@ pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: In
         |next| insert_before(&text, next, &line),
     );
     let mut edited =
-        compile_dropping(text, scenario, start + line.len(), (!later.is_empty()).then_some(&is_newly_refused))?;
+        compile_dropping(labs, text, scenario, start + line.len(), (!later.is_empty()).then_some(&is_newly_refused))?;
     edited.added = edited.compiled.placements.iter().find(|placement| placement.span.start >= start).cloned();
     edited.dropped.extend(dropped);
     Ok(edited)

@@ -15,8 +15,9 @@ use lightcone_trace::{NodeId, RecordId};
 
 /// An empty name brings back the id.
 pub fn rename_process(compiled: &CompiledScript, node: NodeId, name: &str) -> Result<CompiledScript> {
+    let labs = compiled.labs;
     let (text, mut scenario) = (compiled.text(), compiled.scenario.clone());
-    let script = Script::parse(text, Some(&scenario))?;
+    let script = Script::parse(labs, text, Some(&scenario))?;
     let vocabulary = &script.vocabulary;
     let name = if name.is_empty() { vocabulary.id(node) } else { name };
     check_name(name).or_else(|problem| Fragment::of("").error(problem))?;
@@ -46,7 +47,7 @@ pub fn rename_process(compiled: &CompiledScript, node: NodeId, name: &str) -> Re
     };
     let mut text = replace_spans(text, mentions.map(renamed).collect());
     if script.rows.is_empty() || with_keyword(&lines, "names").next().is_some() {
-        let [.., (keyword, names)] = header_lines(&scenario);
+        let [.., (keyword, names)] = header_lines(labs, &scenario);
         text = set_header_line(&text, keyword, &names);
     }
     let old_settings = settings(&compiled.scenario);
@@ -54,13 +55,14 @@ pub fn rename_process(compiled: &CompiledScript, node: NodeId, name: &str) -> Re
         text = set_setting(&text, key, &value)?;
     }
     scenario.set_script(Some(text));
-    script_of(&scenario)
+    script_of(labs, &scenario)
 }
 
 /// Names a send, receive, timeout or local event. An empty name removes the user's.
 pub fn rename_event(compiled: &CompiledScript, run: &Run, id: RecordId, name: &str) -> Result<CompiledScript> {
+    let labs = compiled.labs;
     let (text, record) = (compiled.text(), run.trace().record(id));
-    let (script, key) = (Script::parse(text, Some(&compiled.scenario))?, (record.node, record.tick));
+    let (script, key) = (Script::parse(labs, text, Some(&compiled.scenario))?, (record.node, record.tick));
     let new_line = event_line(&script.vocabulary, key, name);
     let own_line = with_keyword(&lines(text), "event")
         .find(|line| read_event_name(*line, &script.vocabulary).is_ok_and(|(event, ..)| event == key));
@@ -87,11 +89,11 @@ pub fn rename_event(compiled: &CompiledScript, run: &Run, id: RecordId, name: &s
             // After some requests, `as` would be an argument.
             let inline =
                 whole.map(|whole| replace_spans(text, vec![(whole.end..whole.end, format!(" as {}", literal(name)))]));
-            let inline = inline.and_then(|text| compile_script(&text, Some(&compiled.scenario)).ok());
+            let inline = inline.and_then(|text| compile_script(labs, &text, Some(&compiled.scenario)).ok());
             let inline = inline.filter(|named| named.scenario.acts == compiled.scenario.acts);
             return inline
-                .map_or_else(|| compile_script(&add_header_line(text, &new_line), Some(&compiled.scenario)), Ok);
+                .map_or_else(|| compile_script(labs, &add_header_line(text, &new_line), Some(&compiled.scenario)), Ok);
         }
     };
-    compile_script(&replace_spans(text, vec![replacement]), Some(&compiled.scenario))
+    compile_script(labs, &replace_spans(text, vec![replacement]), Some(&compiled.scenario))
 }

@@ -7,7 +7,7 @@ use crate::vocabulary::literal;
 use crate::{CompiledScript, compile_script};
 use lightcone_engine::Run;
 use lightcone_protocol::RowSend;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::{MessageId, RecordKind};
 use std::collections::BTreeSet;
 
@@ -39,12 +39,12 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
 }
 
 /// A script with rows, with the events of `changed` in their order. `None` if it has no rows, or they cannot say it all.
-pub fn with_rows_of(text: &str, changed: &Scenario) -> Option<CompiledScript> {
+pub fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<CompiledScript> {
     let lines = lines(text);
     let is_plain = changed.lab.script_profile().rows == Some(RowSend::ToReceivers)
         && changed.setup.is_always_holding()
         && changed.sentences().is_empty();
-    if !is_plain || Script::without_statements(&lines, Some(changed)).ok()?.rows.is_empty() {
+    if !is_plain || Script::without_statements(labs, &lines, Some(changed)).ok()?.rows.is_empty() {
         return None;
     }
     let run = lightcone_engine::run(changed.clone());
@@ -57,5 +57,5 @@ pub fn with_rows_of(text: &str, changed: &Scenario) -> Option<CompiledScript> {
         replacements.push((line_around(text, line.whole.offset), row.unwrap_or_default()));
     }
     replacements.last_mut()?.1.extend(rows);
-    compile_script(&replace_spans(text, replacements), Some(changed)).ok()
+    compile_script(labs, &replace_spans(text, replacements), Some(changed)).ok()
 }

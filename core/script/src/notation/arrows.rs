@@ -5,7 +5,7 @@ use crate::vocabulary::literal;
 use crate::words::{Fragment, cite};
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_protocol::episodes::join_with_and;
-use lightcone_scenario::{Scenario, check_name};
+use lightcone_scenario::{Labs, Scenario, check_name};
 
 const PARTICIPANT_KEYWORDS: [&str; 8] =
     ["participant", "actor", "boundary", "control", "entity", "database", "collections", "queue"];
@@ -38,7 +38,7 @@ const STYLE_KEYWORDS: [&str; 24] = [
     "space",
 ];
 /// More than a diagram can show.
-const PARTICIPANTS_MAX: usize = lightcone_labs::common::peers::PROCESSES_MAX as usize;
+const PARTICIPANTS_MAX: usize = lightcone_lab_common::peers::PROCESSES_MAX as usize;
 
 struct Arrow<'a> {
     from: &'a str,
@@ -222,7 +222,7 @@ impl<'a> Diagram<'a> {
     }
 }
 
-pub(super) fn compile(text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
+pub(super) fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
     let is_mermaid = fragments(text).any(|line| is_diagram_start(line.text) && !line.text.starts_with('@'));
     let (mut diagram, start) = (Diagram::default(), Fragment::of(""));
     for mut line in fragments(text) {
@@ -245,7 +245,7 @@ pub(super) fn compile(text: &str, previous: Option<&Scenario>) -> Result<Compile
     let script = [diagram.header, processes.map(|line| (line, start)).into(), diagram.body].concat();
     let text: String = script.iter().map(|(line, _)| format!("{line}\n")).collect();
     let mut compiled =
-        compile_script(&text, previous).or_else(|error| script[error.line - 1].1.error(error.message))?;
+        compile_script(labs, &text, previous).or_else(|error| script[error.line - 1].1.error(error.message))?;
     if !diagram.ignored.is_empty() {
         let ignored = join_with_and(diagram.ignored.iter().map(|(what, line)| format!("{what} (line {line})")));
         compiled.notes.push(format!("ignored {ignored}"));

@@ -6,7 +6,7 @@ use crate::source::{Line, LineKind, lines};
 use crate::vocabulary::literal;
 use crate::words::{Commas, Fragment, Word, find_keyword};
 use crate::{CompiledScript, Result, ScriptError, compile_script};
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::Action;
 use std::collections::BTreeSet;
 
@@ -35,6 +35,7 @@ fn read_row<'a>(line: &Line<'a>) -> Option<CompactRow<'a>> {
 
 /// Compiles the rows with what `object` makes of each number.
 fn compile_reading(
+    labs: Labs,
     text: &str,
     rows: &[CompactRow<'_>],
     previous: Option<&Scenario>,
@@ -47,7 +48,7 @@ fn compile_reading(
     let replacement =
         |row: &CompactRow<'_>| (row.rest.span(), row.events.iter().map(event).collect::<Vec<_>>().join(", "));
     let script = crate::edit::replace_spans(text, rows.iter().map(replacement).collect());
-    compile_script(&script, previous).map_err(|error| {
+    compile_script(labs, &script, previous).map_err(|error| {
         let before = script.lines().nth(error.line - 1).unwrap_or_default().chars().take(error.column);
         let row = rows.iter().find(|row| row.label.line == error.line && row.rest.column <= error.column);
         let word = row.and_then(|row| row.events.get(before.filter(|c| *c == ',').count()));
@@ -56,17 +57,22 @@ fn compile_reading(
 }
 
 /// `None` unless every number is that of a row.
-fn compile_by_process(text: &str, rows: &[CompactRow<'_>], previous: Option<&Scenario>) -> Option<CompiledScript> {
+fn compile_by_process(
+    labs: Labs,
+    text: &str,
+    rows: &[CompactRow<'_>],
+    previous: Option<&Scenario>,
+) -> Option<CompiledScript> {
     let row_number =
         |i: usize| rows[i].label.text.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(i + 1);
     let object = |verb: &str, number: usize| {
         let peer = (0..rows.len()).find(|i| row_number(*i) == number).map(|i| literal(&rows[i].label.value()));
         peer.map(|peer| format!("{} {peer}", if verb == "send" { "to" } else { "from" })).unwrap_or_default()
     };
-    compile_reading(text, rows, previous, &object).ok()
+    compile_reading(labs, text, rows, previous, &object).ok()
 }
 
-pub(super) fn compile(text: &str, previous: Option<&Scenario>) -> Option<Result<CompiledScript>> {
+pub(super) fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Option<Result<CompiledScript>> {
     let lines = lines(text);
     let body: Vec<&Line<'_>> = lines.iter().filter(|line| line.kind == LineKind::Body).collect();
     let rows: Vec<CompactRow<'_>> = body.iter().map(|line| read_row(line)).collect::<Option<_>>()?;
@@ -77,10 +83,10 @@ pub(super) fn compile(text: &str, previous: Option<&Scenario>) -> Option<Result<
     if verbs.len() <= usize::from(has_commas) {
         return None;
     }
-    Header::read(&lines, previous)
+    Header::read(labs, &lines, previous)
         .ok()
         .filter(|header| header.scenario.lab.script_profile().rows.is_some() && !are_commands(&body, header))?;
-    let by_message = compile_reading(text, &rows, previous, &|_, number| format!("m{number}"));
+    let by_message = compile_reading(labs, text, &rows, previous, &|_, number| format!("m{number}"));
     let arrivals = |compiled: &CompiledScript| {
         compiled
             .scenario
@@ -90,7 +96,7 @@ pub(super) fn compile(text: &str, previous: Option<&Scenario>) -> Option<Result<
             .cloned()
             .collect::<Vec<_>>()
     };
-    let (mut compiled, note) = match (by_message, compile_by_process(text, &rows, previous)) {
+    let (mut compiled, note) = match (by_message, compile_by_process(labs, text, &rows, previous)) {
         (Ok(compiled), Some(other)) if arrivals(&compiled) != arrivals(&other) => (
             compiled,
             "the numbers were read as messages, so r1 receives what s1 sends; if they are processes, write “send to” and “recv from” with their names",

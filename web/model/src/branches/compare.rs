@@ -1,11 +1,11 @@
 //! Compares two branches: their first difference, and the records that only one has.
 
 use super::{BranchId, CompareTarget};
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::{DiagramIndex, tooltips};
-use lightcone_core::engine::Run;
-use lightcone_core::trace::frame::Frame;
-use lightcone_core::trace::{NO_NODE, RecordId};
+use lightcone_base::json::millis_text;
+use lightcone_diagram::{DiagramIndex, tooltips};
+use lightcone_engine::Run;
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{NO_NODE, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Records compared after the first difference: far more than a diagram shows individually.
@@ -181,12 +181,13 @@ pub fn unique_records(run: &Run, other: &Run, from: RecordId) -> impl Iterator<I
 mod tests {
     use super::*;
     use crate::session::default_scenario;
-    use lightcone_core::engine;
-    use lightcone_core::trace::{Action, ActionTime, PlannedAction, RecordKind};
+    use lightcone_engine as engine;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_trace::{Action, ActionTime, PlannedAction, RecordKind};
 
     #[test]
     fn the_first_difference_is_the_action_that_only_one_run_has() {
-        let mut scenario = default_scenario();
+        let mut scenario = default_scenario(BUILT_IN);
         let plain = engine::run(scenario.clone());
         scenario.acts.push(PlannedAction { when: ActionTime::At(60_000), act: Action::Crash(1) });
         let crashed = engine::run(scenario);
@@ -209,7 +210,7 @@ mod tests {
 
     #[test]
     fn the_compared_run_can_have_an_unlinked_clock() {
-        let plain = engine::run(default_scenario());
+        let plain = engine::run(default_scenario(BUILT_IN));
         let mut comparison = Comparison::new(&plain, 1, plain.fork(), 0);
         assert_eq!(comparison.now_us(70_000.0), 70_000.0, "it goes along");
         comparison.set_clock(ComparedClockCommand::Unlink { enabled: true }, 70_000);
@@ -231,7 +232,7 @@ mod tests {
 
     #[test]
     fn a_run_does_not_differ_from_itself_and_a_longer_one_differs_at_its_end() {
-        let mut scenario = default_scenario();
+        let mut scenario = default_scenario(BUILT_IN);
         let plain = engine::run(scenario.clone());
         assert_eq!(first_difference(&plain, &plain.fork()), None);
         let until_us = scenario.until_us;

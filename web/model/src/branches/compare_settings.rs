@@ -1,32 +1,32 @@
 //! Names settings and their values, to tell two runs apart.
 
-use lightcone_core::base::format::capitalised;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::base::json::InputError;
-use lightcone_core::base::json::{humanize, millis_text};
-use lightcone_core::labs::LABS;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::LabSpec;
-use lightcone_core::spec::{Param, ParamType, Value};
+use lightcone_base::format::capitalised;
+use lightcone_base::format::identifier_to_words;
+use lightcone_base::json::InputError;
+use lightcone_base::json::{humanize, millis_text};
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_spec::LabSpec;
+use lightcone_spec::{Param, ParamType, Value};
 
 pub fn setting_value(scenario: &Scenario, param: &Param) -> Value {
     scenario.setup.fields.value(scenario.lab.spec().setup, param.name)
 }
 
 /// The name of one of a setting's choices.
-pub fn value_name(param: &Param, value: &str) -> String {
+pub fn value_name(labs: Labs, param: &Param, value: &str) -> String {
     let has_param = |spec: &&LabSpec| spec.setup.iter().any(|own| own.name == param.name);
-    let mut names = LABS.iter().map(|lab| lab.spec()).filter(has_param).flat_map(|spec| spec.screen.value_names);
+    let mut names = labs.native.iter().map(|lab| lab.spec()).filter(has_param).flat_map(|spec| spec.screen.value_names);
     names.find(|(known, _)| *known == value).map_or_else(|| capitalised(value), |(_, name)| name.to_string())
 }
 
-pub fn format_value(param: &Param, value: &Value) -> String {
+pub fn format_value(labs: Labs, param: &Param, value: &Value) -> String {
     let label = match value {
         Value::Int(us) if matches!(param.takes, ParamType::Millis { .. }) => format!("{} ms", millis_text(*us)),
         Value::Int(number) => number.to_string(),
         Value::Range(min, max) => format!("{} to {} ms", millis_text(*min), millis_text(*max)),
         Value::Bool(on) => if *on { "on" } else { "off" }.into(),
-        Value::Text(text) if matches!(param.takes, ParamType::Choice(_)) => value_name(param, text),
+        Value::Text(text) if matches!(param.takes, ParamType::Choice(_)) => value_name(labs, param, text),
         Value::Text(text) => text.clone(),
         Value::Node(node) => node.to_string(),
         Value::Json(json) => humanize(json.json()),
@@ -35,7 +35,7 @@ pub fn format_value(param: &Param, value: &Value) -> String {
 }
 
 /// The settings of `ours` that `theirs` does not share; empty if there are none.
-pub fn describe_differences(ours: &Scenario, theirs: &Scenario) -> String {
+pub fn describe_differences(labs: Labs, ours: &Scenario, theirs: &Scenario) -> String {
     let params = ours
         .lab
         .spec()
@@ -43,7 +43,7 @@ pub fn describe_differences(ours: &Scenario, theirs: &Scenario) -> String {
         .iter()
         .filter(|p| ours.lab == theirs.lab && setting_value(ours, p) != setting_value(theirs, p));
     let mut parts: Vec<String> =
-        params.map(|p| format!("{}: {}", p.label(), format_value(p, &setting_value(ours, p)))).collect();
+        params.map(|p| format!("{}: {}", p.label(), format_value(labs, p, &setting_value(ours, p)))).collect();
     if ours.setup.broken != theirs.setup.broken {
         parts.push(match &ours.setup.broken[..] {
             [] => "correct protocol".into(),

@@ -1,7 +1,7 @@
 //! Reduces a lab's view to a plain table, so that two runs can be compared cell by cell.
 
-use lightcone_core::trace::frame::{Cell, Chip, Panel};
 use lightcone_split::split_point;
+use lightcone_trace::frame::{Cell, Chip, Panel};
 use std::collections::BTreeMap;
 
 /// A row's heading, and how many earlier rows have the same.
@@ -144,13 +144,14 @@ mod tests {
     use super::*;
     use crate::branches::CompareTarget;
     use crate::session::Session;
-    use lightcone_core::labs;
-    use lightcone_core::scenario::Scenario;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_scenario::Scenario;
 
     #[test]
     fn an_owner_differs_from_a_sharer_and_later_actions_reach_both_runs() {
         let empty = Scenario::empty(labs::find("mesi").expect("a lab"));
-        let mut s = Session::new(empty.with_sequence("C1 W A").expect("a sequence"));
+        let mut s = Session::new(BUILT_IN, empty.with_sequence("C1 W A").expect("a sequence"));
         s.compare_with_new_branch(CompareTarget::Setting("protocol", "\"moesi\"".into())).expect("a setting");
         let tables = |s: &Session| {
             TableComparison::new("Caches", [s.panels(), &s.comparison().expect("a comparison").run.views()])
@@ -171,7 +172,7 @@ mod tests {
                 r#"{{"format":"lightcone/1","lab":"raft-lock","acts":[{{"at_ms":500,"act":
                 {{"request":{{"node":"client_A","op":"acquire","args":{{"resource_id":"{resource}"}}}}}}}}]}}"#
             );
-            lightcone_core::engine::run(labs::parse(&json).expect("a scenario")).panels()
+            lightcone_engine::run(labs::parse(&json).expect("a scenario")).panels()
         });
         assert!(!TableComparison::new("Logs", [&ours, &ours]).has_differences());
         let tables = TableComparison::new("Logs", [&ours, &theirs]);

@@ -1,11 +1,11 @@
 //! Marks the differences between two compared branches.
 
 use crate::branches::FirstDifference;
-use lightcone_core::diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
-use lightcone_core::diagram::theme::ColourRole;
-use lightcone_core::diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP};
-use lightcone_core::engine::Run;
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
+use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP};
+use lightcone_engine::Run;
+use lightcone_trace::RecordId;
 use std::collections::BTreeSet;
 
 /// Opacity of the tint after the first difference.

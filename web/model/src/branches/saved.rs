@@ -1,9 +1,9 @@
 //! The branches, cursor and view, as stored for a reload. The format is private to the page.
 
 use super::{Branch, BranchId, BranchTree, CompareTarget};
-use lightcone_core::base::json::{InputError, JsonObject, JsonValue, ObjectReader, list};
-use lightcone_core::labs;
-use lightcone_core::spec::LabSpec;
+use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, list};
+use lightcone_scenario::Labs;
+use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -81,14 +81,14 @@ impl SavedSession {
     }
 
     #[split_point("tools")]
-    pub fn parse(text: &str) -> Result<SavedSession, InputError> {
+    pub fn parse(labs: Labs, text: &str) -> Result<SavedSession, InputError> {
         let mut o = parse_saved_object(text, FORMAT)?;
         let hash = o.need("hash")?.string()?;
         let at_us = o.need("at_us")?.int(0, u64::MAX)?;
         let position = o.need("position")?.int(0, ID_MAX)? as u32;
         let current = o.need("current")?.int(0, ID_MAX)? as u32;
         let builtin = o.take("builtin").map(|b| b.string()).transpose()?;
-        let origin = labs::parse(&o.need("origin")?.string()?)?;
+        let origin = labs.parse(&o.need("origin")?.string()?)?;
         let mut settings_object = o.need("look")?.object()?;
         let mut view_settings = Vec::new();
         for key in settings_object.keys() {
@@ -96,7 +96,7 @@ impl SavedSession {
             view_settings.push((key, value));
         }
         let branches_json = o.need("branches")?;
-        let branches = read_branches(&branches_json)?;
+        let branches = read_branches(labs, &branches_json)?;
         let has_branch = |id| branches.iter().any(|b| b.id == id);
         if !has_branch(current) || branches.iter().any(|b| b.scenario.lab.spec().id != origin.lab.spec().id) {
             return branches_json.error("these branches do not come from the same run");
@@ -140,7 +140,7 @@ fn read_compared(doc: &JsonValue<'_>, spec: &LabSpec) -> Result<(BranchId, Optio
 }
 
 /// Requires parents to precede their children, which rules out cycles.
-fn read_branches(value: &JsonValue<'_>) -> Result<Vec<Branch>, InputError> {
+fn read_branches(labs: Labs, value: &JsonValue<'_>) -> Result<Vec<Branch>, InputError> {
     let mut branches: Vec<Branch> = Vec::new();
     for item in value.list()? {
         let mut o = item.object()?;
@@ -157,7 +157,7 @@ fn read_branches(value: &JsonValue<'_>) -> Result<Vec<Branch>, InputError> {
             forked_at_us: o.need("at_us")?.int(0, u64::MAX)?,
             shared_records: o.need("record")?.int(0, ID_MAX)? as u32,
             simulated_records: o.need("known")?.int(0, ID_MAX)? as u32,
-            scenario: Rc::new(labs::parse(&o.need("scenario")?.string()?)?),
+            scenario: Rc::new(labs.parse(&o.need("scenario")?.string()?)?),
         });
     }
     Ok(branches)
@@ -167,17 +167,18 @@ fn read_branches(value: &JsonValue<'_>) -> Result<Vec<Branch>, InputError> {
 mod tests {
     use super::*;
     use crate::session::default_scenario;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn a_saved_session_round_trips_and_damaged_text_is_rejected() {
-        let mut tree = BranchTree::new(&default_scenario(), Some("textbook"));
+        let mut tree = BranchTree::new(&default_scenario(BUILT_IN), Some("textbook"));
         tree.fork("an \"odd\" näme", 20_000, 7);
         tree.enter(0);
         tree.fork("other", 30_000, 9);
         let view_settings = vec![("l".to_string(), "vector".to_string())];
         let saved =
             SavedSession { hash: "s=x&t=1".into(), tree, at_us: 31_000, position: 9, view_settings, compared: None };
-        let switch = CompareTarget::Switch(default_scenario().lab.spec().switches[0].name);
+        let switch = CompareTarget::Switch(default_scenario(BUILT_IN).lab.spec().switches[0].name);
         for variant in [
             None,
             Some(CompareTarget::CorrectProtocol),
@@ -185,16 +186,16 @@ mod tests {
             Some(CompareTarget::Setting("processes", "4".into())),
         ] {
             let saved = SavedSession { compared: Some((1, variant)), ..saved.clone() };
-            assert_eq!(SavedSession::parse(&saved.to_json()), Ok(saved));
+            assert_eq!(SavedSession::parse(BUILT_IN, &saved.to_json()), Ok(saved));
         }
         let text = saved.to_json();
-        assert_eq!(SavedSession::parse(&text), Ok(saved));
+        assert_eq!(SavedSession::parse(BUILT_IN, &text), Ok(saved));
         for (from, to) in [("tree/1", "tree/2"), ("\"current\":2", "\"current\":7"), ("\"parent\":0", "\"parent\":9")] {
             assert!(text.contains(from));
-            assert!(SavedSession::parse(&text.replace(from, to)).is_err(), "{from} → {to}");
+            assert!(SavedSession::parse(BUILT_IN, &text.replace(from, to)).is_err(), "{from} → {to}");
         }
         for cut in (0..text.len()).filter(|&i| text.is_char_boundary(i)) {
-            assert!(SavedSession::parse(&text[..cut]).is_err());
+            assert!(SavedSession::parse(BUILT_IN, &text[..cut]).is_err());
         }
     }
 }

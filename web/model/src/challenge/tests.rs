@@ -2,12 +2,14 @@
 
 use super::*;
 use crate::jobs::JobRunner;
-use lightcone_core::labs::LABS;
-use lightcone_core::trace::ActionTime;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
+use lightcone_labs::LABS;
+use lightcone_trace::ActionTime;
 
 fn session_from_effect(effect: ChallengeEffect) -> Session {
     match effect {
-        ChallengeEffect::Open(scenario) => Session::new(*scenario),
+        ChallengeEffect::Open(scenario) => Session::new(BUILT_IN, *scenario),
         other => panic!("a scenario is opened: {other:?}"),
     }
 }
@@ -18,11 +20,11 @@ fn every_challenge_starts_without_a_violation_and_has_hints() {
         for switch in challenge_switches(*lab) {
             let mut challenge = ChallengeState::default();
             let session = session_from_effect(
-                challenge.handle(ChallengeCommand::Start(switch.name), &Session::new(Scenario::empty(*lab))),
+                challenge.handle(ChallengeCommand::Start(switch.name), &Session::new(BUILT_IN, Scenario::empty(*lab))),
             );
             let start = session.run().scenario().clone();
             assert!(start.setup.broken.contains(&switch.name), "{}", switch.name);
-            assert!(!lightcone_core::engine::run(start).is_violated(), "{}", switch.name);
+            assert!(!lightcone_engine::run(start).is_violated(), "{}", switch.name);
             let (watch, kinds) = challenge.active.expect("a card").demo_hint().expect("the scenario is there");
             assert!(!watch.is_empty() && !kinds.is_empty(), "{}", switch.name);
             assert!(lab.spec().rule(switch.rule).is_some(), "{}", switch.name);
@@ -36,7 +38,7 @@ fn a_reverse_challenge_is_solved_if_the_run_fails_without_the_rule() {
     let switch = challenge_switches(lab).next().expect("a card");
     let mut challenge = ChallengeState::default();
     let mut session = session_from_effect(
-        challenge.handle(ChallengeCommand::StartReverse(switch.name), &Session::new(Scenario::empty(lab))),
+        challenge.handle(ChallengeCommand::StartReverse(switch.name), &Session::new(BUILT_IN, Scenario::empty(lab))),
     );
     assert!(session.run().scenario().setup.broken.is_empty());
     assert!(
@@ -60,7 +62,7 @@ fn a_reverse_challenge_is_solved_if_the_run_fails_without_the_rule() {
     assert!(
         challenge.is_reverse_solved("vector-clocks", switch.name) && !challenge.is_solved("vector-clocks", switch.name)
     );
-    assert!(ChallengeState::from_text(&challenge.to_text()).is_reverse_solved("vector-clocks", switch.name));
+    assert!(ChallengeState::from_text(BUILT_IN, &challenge.to_text()).is_reverse_solved("vector-clocks", switch.name));
 }
 
 #[test]
@@ -68,7 +70,7 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     let lab = labs::find("vector-clocks").expect("the lab");
     let switch = challenge_switches(lab).next().expect("a card");
     let mut challenge = ChallengeState::default();
-    let initial = Session::new(Scenario::empty(lab));
+    let initial = Session::new(BUILT_IN, Scenario::empty(lab));
     let mut session = session_from_effect(challenge.handle(ChallengeCommand::Start(switch.name), &initial));
     assert_eq!(challenge.record_solution(&session), None);
     assert_eq!(challenge.handle(ChallengeCommand::Hint, &session), ChallengeEffect::None);
@@ -76,9 +78,9 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     let ChallengeEffect::StartJob(job) = challenge.handle(ChallengeCommand::Hint, &session) else {
         panic!("the machine begins")
     };
-    let mut runner = JobRunner::from_json(&job.to_json());
+    let mut runner = JobRunner::from_json(BUILT_IN, &job.to_json());
     while let Some(message) = runner.step() {
-        challenge.handle_worker_message(message);
+        challenge.handle_worker_message(BUILT_IN, message);
     }
     assert_eq!(challenge.handle(ChallengeCommand::Hint, &session), ChallengeEffect::None);
     let ChallengeEffect::OpenFailingRun(failing_run) =
@@ -86,7 +88,7 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     else {
         panic!("the machine has a run")
     };
-    let mut reference = Session::new(labs::parse(&failing_run.scenario).expect("a scenario"));
+    let mut reference = Session::new(BUILT_IN, labs::parse(&failing_run.scenario).expect("a scenario"));
     reference.go_to_violation(failing_run.settle);
     assert_eq!(challenge.record_solution(&reference), None);
     // The user repeats the computer's solution.
@@ -98,7 +100,7 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     }
     session.go_to_violation(failing_run.settle);
     // The challenge survives a reload.
-    let mut later = ChallengeState::from_text(&challenge.to_text());
+    let mut later = ChallengeState::from_text(BUILT_IN, &challenge.to_text());
     assert!(later.is_solved_by_run(&session));
     assert!(later.record_solution(&session).is_some() && !later.to_text().contains("now:"));
     let notice = challenge.record_solution(&session).expect("the run solves the challenge");
@@ -109,6 +111,6 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     );
     assert_eq!(challenge.record_solution(&session), None);
     assert!(challenge.is_solved("vector-clocks", switch.name));
-    let restored = ChallengeState::from_text(&challenge.to_text());
+    let restored = ChallengeState::from_text(BUILT_IN, &challenge.to_text());
     assert!(restored.is_solved("vector-clocks", switch.name) && !restored.is_solved("vector-clocks", "other"));
 }

@@ -6,10 +6,10 @@ use crate::log_viewer::to_sentence;
 use crate::page::Page;
 use crate::requests;
 use crate::session::{DrawCommand, Session};
-use lightcone_core::protocol::SituationSetup;
-use lightcone_core::spec::LinkChange;
-use lightcone_core::trace::{Action, NodeId};
+use lightcone_protocol::SituationSetup;
+use lightcone_spec::LinkChange;
 use lightcone_split::split_point;
+use lightcone_trace::{Action, NodeId};
 
 /// Acts on the run and plays on. Reports a refusal or a new branch.
 pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {

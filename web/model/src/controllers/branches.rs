@@ -6,9 +6,9 @@ use crate::command::Command;
 use crate::page::{KeyPress, Page};
 use crate::platform::CanvasId;
 use crate::session::Session;
-use lightcone_core::base::json::InputError;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::{Axis, DiagramView, lay_out};
+use lightcone_base::json::InputError;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{Axis, DiagramView, lay_out};
 use lightcone_split::split_point;
 
 pub(crate) fn handle(page: &mut Page, command: BranchCommand) {
@@ -140,8 +140,8 @@ pub(crate) fn paint_compared_run(page: &Page, session: &Session, scene: &mut Sce
 fn mark_comparison(
     compare: &Comparison,
     side: usize,
-    run: &lightcone_core::engine::Run,
-    index: &lightcone_core::diagram::DiagramIndex,
+    run: &lightcone_engine::Run,
+    index: &lightcone_diagram::DiagramIndex,
     scene: &mut Scene,
     view: &DiagramView,
 ) {

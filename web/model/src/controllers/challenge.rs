@@ -9,6 +9,7 @@ use crate::screen::Tool;
 use crate::session::Session;
 use crate::storage::{Storage, StorageArea};
 use crate::{Model, Store};
+use lightcone_scenario::Labs;
 use lightcone_split::split_point;
 
 const SOLVED_STORAGE_KEY: &str = "lightcone.solved";
@@ -22,8 +23,9 @@ pub struct Challenges {
 
 impl Challenges {
     /// Loads the progress of earlier visits.
-    pub(crate) fn new(storage: &dyn Storage) -> Challenges {
-        let saved = storage.read(StorageArea::Local, SOLVED_STORAGE_KEY).map(|text| ChallengeState::from_text(&text));
+    pub(crate) fn new(labs: Labs, storage: &dyn Storage) -> Challenges {
+        let saved =
+            storage.read(StorageArea::Local, SOLVED_STORAGE_KEY).map(|text| ChallengeState::from_text(labs, &text));
         Challenges { state: Store::new(saved.unwrap_or_default(), |_| {}), shrinker: None }
     }
 
@@ -72,7 +74,7 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.challenge.shrinker = None;
     }
-    page.challenge.state.change(|c| c.handle_worker_message(report));
+    page.challenge.state.change(|c| c.handle_worker_message(page.labs(), report));
 }
 
 /// Pauses and tells the user if the challenge was just solved. Returns whether it was.

@@ -6,8 +6,8 @@ use crate::documents::{ExerciseCommand, ExerciseId, build, default_id};
 use crate::page::Page;
 use crate::session::Session;
 use crate::share_link::{self, Link};
-use lightcone_core::diagram::svg;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::svg;
+use lightcone_diagram::theme::Theme;
 use lightcone_split::split_point;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -75,7 +75,7 @@ pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
 
 pub(crate) fn open_linked_exercise(page: &mut Page) {
     page.documents.exercise_id =
-        Link::parse(&page.platform.url_fragment()).value("x").and_then(|text| ExerciseId::parse(&text));
+        Link::parse(page.labs(), &page.platform.url_fragment()).value("x").and_then(|text| ExerciseId::parse(&text));
     page.documents.opened_from_link = page.documents.exercise_id.is_some();
 }
 

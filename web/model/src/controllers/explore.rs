@@ -9,11 +9,10 @@ use crate::platform::Worker;
 use crate::screen::Tool;
 use crate::session::Session;
 use crate::{Model, Store};
-use lightcone_core::diagram::Axis;
-use lightcone_core::labs;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::Action;
+use lightcone_diagram::Axis;
+use lightcone_scenario::Scenario;
 use lightcone_split::split_point;
+use lightcone_trace::Action;
 
 /// The search and its worker.
 pub struct Exploration {
@@ -91,7 +90,7 @@ fn go_to_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
         Scenario { until_us: 0, ..scenario }
     };
     let current = normalize(page.store.read().scenario());
-    if labs::parse(&failing_run.scenario).is_ok_and(|found| normalize(found) == current) {
+    if page.labs().parse(&failing_run.scenario).is_ok_and(|found| normalize(found) == current) {
         page.store.change(|s| s.present_violation(failing_run.record));
     } else {
         open_failing_run(page, failing_run);
@@ -101,9 +100,9 @@ fn go_to_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
 
 /// Opens a run at its violation.
 pub(crate) fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
-    match labs::parse(&failing_run.scenario) {
+    match page.labs().parse(&failing_run.scenario) {
         Ok(scenario) => {
-            let mut session = Session::new(scenario);
+            let mut session = Session::new(page.labs(), scenario);
             session.go_to_violation(failing_run.settle);
             if !failing_run.steps.is_empty() {
                 session.present_violation(failing_run.record);

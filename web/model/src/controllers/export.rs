@@ -19,8 +19,8 @@ use crate::page::{NO_WORKERS_MESSAGE, Page, Progress, RunStorage, SAVE_FILE_BUTT
 use crate::platform::Worker;
 use crate::session::Session;
 use download::{copy_png, copy_source};
-use lightcone_core::diagram::time_series;
-use lightcone_core::export::ExportFormat;
+use lightcone_diagram::time_series;
+use lightcone_export::ExportFormat;
 use lightcone_split::split_point;
 
 /// An export in progress.

@@ -14,10 +14,10 @@ use crate::platform::Region;
 use crate::screen::{ScreenState, Section, Tool};
 use crate::session::Session;
 use crate::share_link::Link;
-use lightcone_core::labs;
-use lightcone_core::protocol::Lab;
-use lightcone_core::spec::LabSpec;
 use lightcone_guides::language::{EventRef, PANELS, simulate_to_end};
+use lightcone_protocol::Lab;
+use lightcone_scenario::Labs;
+use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
 use open::{copy_answer_link, copy_guide_link, load_guide, open_guide_text, save_answer, store_results};
 use programming::{close_other_test_results, open_task_program};
@@ -29,14 +29,14 @@ pub(crate) fn user_allows_animation(page: &Page) -> bool {
 }
 
 /// The guide and 0-based step in a fragment such as `guide=LAB` or `guide=LAB.3`.
-pub(crate) fn guide_from_hash(hash: &str) -> Option<(GuideSource, usize)> {
-    GuideSource::parse(&Link::parse(hash).value("guide")?)
+pub(crate) fn guide_from_hash(labs: Labs, hash: &str) -> Option<(GuideSource, usize)> {
+    GuideSource::parse(&Link::parse(labs, hash).value("guide")?)
 }
 
 /// The lab to open while a guide is loading.
-pub(crate) fn initial_lab(source: GuideSource) -> &'static LabSpec {
-    let lab = if let GuideSource::Builtin(name) = source { labs::find(name) } else { None };
-    lab.unwrap_or(labs::LABS[0]).spec()
+pub(crate) fn initial_lab(labs: Labs, source: GuideSource) -> &'static LabSpec {
+    let lab = if let GuideSource::Builtin(name) = source { labs.find(name) } else { None };
+    lab.unwrap_or(labs.native[0]).spec()
 }
 
 /// Opens a built-in guide at its first step.
@@ -161,7 +161,7 @@ pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
 }
 
 pub(crate) fn open_linked_guide(page: &mut Page) {
-    if guide_from_hash(&page.platform.url_fragment()).is_some() {
+    if guide_from_hash(page.labs(), &page.platform.url_fragment()).is_some() {
         page.guide.is_loading = true;
         // As a command, it waits for the code of guides while the lab is already shown.
         page.platform.send(Message::Command(Command::Guide(GuideCommand::LoadLinked)));
@@ -169,7 +169,7 @@ pub(crate) fn open_linked_guide(page: &mut Page) {
 }
 
 fn load_linked_guide(page: &Page) {
-    if let Some((source, step)) = guide_from_hash(&page.platform.url_fragment()) {
+    if let Some((source, step)) = guide_from_hash(page.labs(), &page.platform.url_fragment()) {
         // Keep the URL's run if it has one; otherwise the guide opens its own.
         let restored = !page.platform.url_fragment().starts_with("guide=");
         load_guide(page, source, step, restored);
@@ -199,10 +199,10 @@ pub(crate) fn with_player_and_session_mut<T>(
 }
 
 /// Opens a scenario as part of the guide's undo step.
-fn open_for_guide(page: &mut Page, scenario: lightcone_core::scenario::Scenario) {
+fn open_for_guide(page: &mut Page, scenario: lightcone_scenario::Scenario) {
     // The flag carries over to the new session.
     page.store.change(|s| s.set_guide_acting(true));
-    page.replace_session(Session::new(scenario), String::new());
+    page.replace_session(Session::new(page.labs(), scenario), String::new());
     page.store.change(|s| s.set_guide_acting(false));
 }
 
@@ -210,7 +210,7 @@ fn open_for_guide(page: &mut Page, scenario: lightcone_core::scenario::Scenario)
 fn ensure_lab_open(page: &mut Page, lab: Option<&'static dyn Lab>) -> Result<(), String> {
     let other = lab.map(|lab| lab.spec()).filter(|spec| page.store.read().lab().spec().id != spec.id);
     if let Some(first) = other.and_then(|spec| spec.scenarios.first()) {
-        let scenario = labs::parse(&first.json()).map_err(|e| e.to_string())?;
+        let scenario = page.labs().parse(&first.json()).map_err(|e| e.to_string())?;
         open_for_guide(page, scenario);
     }
     Ok(())

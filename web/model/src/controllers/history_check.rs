@@ -8,8 +8,8 @@ use crate::log_viewer::LogCommand;
 use crate::page::{Page, RestoredFile, WorkerRole};
 use crate::platform::{CanvasId, Worker};
 use crate::screen::Tool;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::export::history::ClientHistory;
+use lightcone_diagram::scene::Scene;
+use lightcone_export::history::ClientHistory;
 use lightcone_split::split_point;
 
 pub(crate) const HISTORY_STORAGE_KEY: &str = "lightcone.history";

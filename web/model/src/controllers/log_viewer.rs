@@ -7,8 +7,7 @@ use crate::page::{Message, Page};
 use crate::platform::{CanvasId, Guard};
 use crate::screen::Sheet;
 use crate::{Model, Store};
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::labs::LABS;
+use lightcone_diagram::scene::Scene;
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -116,7 +115,7 @@ pub(super) fn lay_out(page: &Page, canvas: CanvasId) -> Option<Scene> {
 
 /// Converts the log to a scenario and opens it.
 fn replay_log(page: &mut Page) {
-    let Some(to_scenario) = LABS.iter().find_map(|lab| lab.capabilities().log) else { return };
+    let Some(to_scenario) = page.labs().native.iter().find_map(|lab| lab.capabilities().log) else { return };
     let result = page.log_viewer.state.read().execution().map(to_scenario);
     match result {
         Some(Ok(scenario)) => page.open_scenario_json(&scenario),

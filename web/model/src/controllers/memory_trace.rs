@@ -9,8 +9,7 @@ use crate::memory_trace::{
 use crate::page::{Message, Page, RestoredFile};
 use crate::platform::Guard;
 use crate::screen::Tool;
-use lightcone_core::labs::LABS;
-use lightcone_core::protocol::Lab;
+use lightcone_protocol::Lab;
 use lightcone_split::split_point;
 
 pub(crate) const MEMORY_TRACE_STORAGE_KEY: &str = "lightcone.trace";
@@ -137,7 +136,7 @@ fn show_panel(page: &mut Page) {
     imported::close(page);
     let supports_traces = |lab: &&'static dyn Lab| lab.capabilities().memory_trace.is_some();
     if !supports_traces(&page.store.read().lab())
-        && let Some(lab) = LABS.iter().copied().find(supports_traces)
+        && let Some(lab) = page.labs().native.iter().copied().find(supports_traces)
     {
         let spec = lab.spec();
         page.open_builtin(spec, spec.scenarios[0].id);

@@ -12,36 +12,38 @@ use crate::memory_trace::{self, FileId, SNIFF_BYTES, looks_like_trace};
 use crate::page::{Message, Page};
 use crate::platform::{DecodedFiles, Platform, callback};
 use crate::program::ProgramCommand;
-use lightcone_core::consistency::is_history;
-use lightcone_core::file_kind::{FileKind, is_scenario, is_script_file};
-use lightcone_core::labs::program::PYTHON;
-use lightcone_core::scenario::FORMAT;
-use lightcone_core::script::is_script;
+use lightcone_consistency::is_history;
+use lightcone_file_kind::{FileKind, is_scenario, is_script_file};
 use lightcone_guides::looks_like_guide;
 use lightcone_guides::submission::Submission;
+use lightcone_program::PYTHON;
+use lightcone_scenario::FORMAT;
+use lightcone_scenario::Labs;
+use lightcone_script::is_script;
 use lightcone_split::split_point;
 use std::rc::Rc;
 
 /// Opens a pasted guide, log, history, script or scenario. Other text was probably meant for another page, so it causes no error.
 #[split_point("tools")]
-pub(crate) fn message_for_paste(text: String) -> Option<Message> {
+pub(crate) fn message_for_paste(labs: Labs, text: String) -> Option<Message> {
     let is_known = text.trim_start().starts_with(['{', '<'])
-        || [looks_like_guide, is_scenario, is_script, is_history, is_log].iter().any(|detect| detect(&text));
-    is_known.then(|| open_command_for_text("pasted.log".into(), text).map_or_else(refusal, Message::Command))
+        || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|detect| detect(&text))
+        || is_script(labs, &text);
+    is_known.then(|| open_command_for_text(labs, "pasted.log".into(), text).map_or_else(refusal, Message::Command))
 }
 
 /// The command that opens a text as a program, a guide, an answer, a history, a log, a script or a scenario.
 ///
 /// # Errors
 /// If it is none of these, says what it seems to be.
-fn open_command_for_text(name: String, text: String) -> Result<Command, String> {
+fn open_command_for_text(labs: Labs, name: String, text: String) -> Result<Command, String> {
     // A Markdown file may also be a scenario in a fenced block.
     let is_guide =
         looks_like_guide(&text) || (has_extension(&name, "md") && (text.starts_with("---") || !text.contains(FORMAT)));
     if has_extension(&name, PYTHON.extension) {
         return Ok(Command::Program(ProgramCommand::OpenFiles(vec![text])));
     }
-    if !looks_like_guide(&text) && !Submission::is_answer_file(&text) && is_script_file(&name, &text) {
+    if !looks_like_guide(&text) && !Submission::is_answer_file(&text) && is_script_file(labs, &name, &text) {
         return Ok(Command::OpenScript(text));
     }
     if is_guide || Submission::is_answer_file(&text) {
@@ -66,8 +68,9 @@ fn refusal(sentence: String) -> Message {
 
 /// Opens one file as whatever it contains, or several as a program with its tests or as one log.
 fn open_text_files(platform: &Rc<dyn Platform>, files: Vec<FileId>) {
-    read_and_open(platform, files, |texts, _| match <[_; 1]>::try_from(texts) {
-        Ok([(name, text)]) => open_command_for_text(name, text),
+    let labs = platform.labs();
+    read_and_open(platform, files, move |texts, _| match <[_; 1]>::try_from(texts) {
+        Ok([(name, text)]) => open_command_for_text(labs, name, text),
         Err(texts) if texts.iter().all(|(name, _)| has_extension(name, PYTHON.extension)) => {
             Ok(Command::Program(ProgramCommand::OpenFiles(texts.into_iter().map(|(_, text)| text).collect())))
         }
@@ -107,7 +110,9 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
         return;
     }
     let on_done = move |head: Option<Vec<u8>>| {
-        if head.is_some_and(|head| looks_like_trace(&head) && !is_script(&String::from_utf8_lossy(&head))) {
+        if head
+            .is_some_and(|head| looks_like_trace(&head) && !is_script(platform.labs(), &String::from_utf8_lossy(&head)))
+        {
             platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
         } else {
             open_text_files(&platform, files);
@@ -119,10 +124,11 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn traces_open_as_logs_and_other_formats_are_named() {
-        let open = |text: &str| open_command_for_text("file.json".into(), text.into());
+        let open = |text: &str| open_command_for_text(BUILT_IN, "file.json".into(), text.into());
         for text in [
             r#"[{"traceId":"1","id":"2","localEndpoint":{"serviceName":"shop"}}]"#,
             r#"{"data":[{"spans":[{"traceID":"1","spanID":"2","operationName":"a"}]}]}"#,

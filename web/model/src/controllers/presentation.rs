@@ -10,7 +10,7 @@ use crate::controllers::guide::{self, user_allows_animation};
 use crate::guide::{GuideCommand, PlaybackTarget, SlideTarget, StepProgress};
 use crate::page::{KeyPress, Page, PageMode};
 use crate::session::{PresentationPlan, Session};
-use lightcone_core::diagram::DiagramView;
+use lightcone_diagram::DiagramView;
 use std::cell::RefCell;
 use std::rc::Rc;
 

@@ -13,12 +13,12 @@ use crate::program::{ProgramCommand, ProgramDrafts, opening_scenario};
 use crate::screen::Sheet;
 use crate::session::Session;
 use crate::storage::StorageArea;
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::engine::Run;
-use lightcone_core::labs::program::{PYTHON, examples, guide};
-use lightcone_core::protocol::{Interruption, InterruptionKind, Lab};
-use lightcone_core::spec::ProgramError;
+use lightcone_base::format::with_thousands;
+use lightcone_engine::Run;
+use lightcone_program::{PYTHON, examples, guide};
+use lightcone_protocol::{Interruption, InterruptionKind, Lab};
 use lightcone_python_rpc::StopReason;
+use lightcone_spec::ProgramError;
 use lightcone_split::split_point;
 use std::rc::Rc;
 

@@ -8,10 +8,10 @@ use crate::screen::Sheet;
 use crate::script::{ScriptCommand, ScriptView};
 use crate::session::Session;
 use crate::storage::{Storage, StorageArea};
-use lightcone_core::base::format::{pluralize, shorten};
-use lightcone_core::protocol::episodes::join_with_and;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script::{self, ScriptError};
+use lightcone_base::format::{pluralize, shorten};
+use lightcone_protocol::episodes::join_with_and;
+use lightcone_scenario::Scenario;
+use lightcone_script::{self as script, ScriptError};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -111,7 +111,7 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
         }
         ScriptCommand::Edit(text) => edit(page, text),
         ScriptCommand::Start(text) => {
-            let compiled = script::compile(&text, Some(page.store.read().run().scenario()));
+            let compiled = script::compile(page.labs(), &text, Some(page.store.read().run().scenario()));
             match compiled {
                 Ok(compiled) => page.open_new_run(compiled.scenario),
                 Err(error) => show_faulty_text(page, text, error),
@@ -156,7 +156,7 @@ fn edit(page: &mut Page, text: String) {
         page.store.read().program().is_none() && script::lab_id(&text) == Some(detached.lab.spec().id)
     };
     let compiled = match page.script.detached.as_ref().filter(returns_to) {
-        Some(detached) => script::compile(&text, Some(detached)),
+        Some(detached) => script::compile(page.labs(), &text, Some(detached)),
         None => page.store.read().compile_edit(&text),
     };
     let mut compiled = match compiled {
@@ -172,7 +172,7 @@ fn edit(page: &mut Page, text: String) {
             page.script.detached = Some(page.store.read().scenario());
         }
         program::before_opening(page, lab);
-        page.replace_session(Session::new(compiled.scenario.clone()), "change the lab".into());
+        page.replace_session(Session::new(page.labs(), compiled.scenario.clone()), "change the lab".into());
     }
     page.store.change(|s| s.set_typed_script(compiled));
     set_draft(page, is_translated.then_some((text, None)));

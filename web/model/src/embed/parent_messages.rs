@@ -1,8 +1,8 @@
 //! The messages that an embedded page sends to its parent.
 
 use crate::session::{ScenarioCacheKey, Session};
-use lightcone_core::base::json::{JsonObject, list, millis_text};
-use lightcone_core::trace::{NO_NODE, RecordId};
+use lightcone_base::json::{JsonObject, list, millis_text};
+use lightcone_trace::{NO_NODE, RecordId};
 
 /// The last state sent.
 #[derive(Debug, Default)]
@@ -90,11 +90,12 @@ fn event_message(s: &Session, id: RecordId) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::default_scenario;
-    use lightcone_core::base::json::JsonValue;
-    use lightcone_core::engine::explore::try_variant;
-    use lightcone_core::labs::LABS;
-    use lightcone_core::scenario::Scenario;
+    use crate::session::default_session;
+    use lightcone_base::json::JsonValue;
+    use lightcone_engine::explore::try_variant;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_labs::LABS;
+    use lightcone_scenario::Scenario;
 
     /// Parses messages and returns their kinds.
     fn message_kinds(messages: &[String]) -> Vec<String> {
@@ -108,7 +109,7 @@ mod tests {
 
     #[test]
     fn the_run_is_announced_once_and_then_only_changes_are_sent() {
-        let mut s = Session::new(default_scenario());
+        let mut s = default_session();
         s.pause();
         let mut notifier = ParentNotifier::default();
         assert_eq!(message_kinds(&notifier.take_messages(&s))[..2], ["ready", "time"]);
@@ -124,7 +125,7 @@ mod tests {
         let mut scenario = Scenario::empty(LABS[0]);
         scenario.setup.broken.push(LABS[0].spec().switches[0].name);
         let found = (0..500).filter_map(|number| try_variant(&scenario, number)).find(|found| !found.liveness);
-        let mut s = Session::new(found.expect("a broken lab is caught").scenario);
+        let mut s = Session::new(BUILT_IN, found.expect("a broken lab is caught").scenario);
         s.pause();
         let mut notifier = ParentNotifier::default();
         let count = |messages: Vec<String>| message_kinds(&messages).iter().filter(|kind| *kind == "violation").count();

@@ -2,8 +2,8 @@
 
 use crate::export::{EmbedKind, short_link};
 use crate::session::Session;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::svg::escape;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::svg::escape;
 
 const EMBEDDED_PARTS: &str = "diagram,transport";
 const HEIGHT_PX: u32 = 480;
@@ -36,13 +36,13 @@ pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::default_scenario;
+    use crate::session::default_session;
 
     const BASE: &str = "https://example.org/lightcone/";
 
     #[test]
     fn an_unchanged_scenario_is_embedded_by_name_and_a_changed_one_in_full() {
-        let mut s = Session::new(default_scenario());
+        let mut s = default_session();
         s.pause();
         s.seek_time(60_000.0);
         let (lab, id) = (s.lab().spec().id, s.builtin_id().expect("a built-in scenario"));

@@ -2,12 +2,13 @@
 
 use super::*;
 use crate::jobs::JobRunner;
-use lightcone_core::labs;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
 
 fn session_with_switches(lab: &str, switches: &[&'static str]) -> Session {
     let mut scenario = Scenario::empty(labs::find(lab).expect("the lab"));
     scenario.setup.broken = switches.to_vec();
-    Session::new(scenario)
+    Session::new(BUILT_IN, scenario)
 }
 
 fn start_search(explorer: &mut Explorer, session: &Session) -> Box<Job> {
@@ -19,7 +20,7 @@ fn start_search(explorer: &mut Explorer, session: &Session) -> Box<Job> {
 
 /// Acts as the worker, with one message per 10 ms. Returns the last notice.
 fn run_as_worker(explorer: &mut Explorer, job: &Job) -> String {
-    let mut runner = JobRunner::from_json(&job.to_json());
+    let mut runner = JobRunner::from_json(BUILT_IN, &job.to_json());
     let (mut now_ms, mut notice) = (0.0, None);
     while let Some(message) = runner.step() {
         now_ms += 10.0;
@@ -51,7 +52,7 @@ fn a_search_finds_and_shrinks_a_run_that_opens_at_its_violation() {
             explorer.handle(ExploreCommand::Open(version), &session),
             ExploreEffect::Open(Box::new(failing_run.clone()))
         );
-        let mut opened = Session::new(labs::parse(&failing_run.scenario).expect("a scenario"));
+        let mut opened = Session::new(BUILT_IN, labs::parse(&failing_run.scenario).expect("a scenario"));
         opened.go_to_violation(failing_run.settle);
         let first = &opened.run().violations()[0];
         assert_eq!((first.rule, first.id), (failing_run.rule.as_str(), failing_run.record));
@@ -88,7 +89,7 @@ fn a_search_pauses_resumes_and_stops_and_its_rate_excludes_pauses() {
 fn stopping_while_shrinking_keeps_the_original_run() {
     let (mut explorer, session) = (Explorer::default(), session_with_switches("total-order", &["no-acks"]));
     let job = start_search(&mut explorer, &session);
-    let mut runner = JobRunner::from_json(&job.to_json());
+    let mut runner = JobRunner::from_json(BUILT_IN, &job.to_json());
     while let Some(message) = runner.step() {
         let is_shrinking = matches!(message, WorkerMessage::Shrinking(_));
         explorer.handle_worker_message(message, 0.0);

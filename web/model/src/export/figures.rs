@@ -2,8 +2,8 @@
 
 use super::{ExportOptions, ExportRange, ExportedRun};
 use crate::session::Session;
-use lightcone_core::base::format::capitalised;
-use lightcone_core::diagram::scene::Scene;
+use lightcone_base::format::capitalised;
+use lightcone_diagram::scene::Scene;
 use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::slides::{Slide, lay_out_slides};
 use lightcone_figures::{ViewName, ViewSource};

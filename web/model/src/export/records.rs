@@ -1,8 +1,8 @@
 //! Selects the records to export, on the page or in a worker.
 
-use lightcone_core::diagram::{DiagramIndex, RecordFilter, message_kind_of_record};
-use lightcone_core::engine::Run;
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::{DiagramIndex, RecordFilter, message_kind_of_record};
+use lightcone_engine::Run;
+use lightcone_trace::RecordId;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,12 +1,12 @@
 use super::*;
-use crate::session::default_scenario;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::trace::RecordKind;
+use crate::session::default_session;
+use lightcone_diagram::theme::Theme;
+use lightcone_trace::RecordKind;
 
 const SCREEN_SIZE: (f32, f32) = (900.0, 300.0);
 
 fn finished_session() -> Session {
-    let mut s = Session::new(default_scenario());
+    let mut s = default_session();
     s.pause();
     let end_us = s.end_us();
     s.seek_time(end_us);
@@ -25,7 +25,7 @@ fn the_visible_range_exports_the_screen_without_the_cursor() {
     let ids =
         |scene: &Scene| scene.events.iter().filter(|event| !event.folded).map(|event| event.id).collect::<Vec<_>>();
     let has_cursor =
-        |scene: &Scene| scene.items.iter().any(|item| item.ink == lightcone_core::diagram::theme::ColourRole::Accent);
+        |scene: &Scene| scene.items.iter().any(|item| item.ink == lightcone_diagram::theme::ColourRole::Accent);
     assert_eq!((ids(&exported.scene), exported.scene.width), (ids(&screen), screen.width));
     assert!(has_cursor(&screen) && !has_cursor(&exported.scene) && exported.scene.has_footer);
 }
@@ -108,7 +108,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
 
 #[test]
 fn highlights_do_not_depend_on_how_far_the_run_has_played() {
-    let (fresh, figure) = (Session::new(default_scenario()), ExportOptions::figure());
+    let (fresh, figure) = (default_session(), ExportOptions::figure());
     assert_eq!(
         lay_out_picture(&fresh, &figure, SCREEN_SIZE, None).scene,
         lay_out_picture(&finished_session(), &figure, SCREEN_SIZE, None).scene

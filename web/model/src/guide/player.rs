@@ -4,15 +4,15 @@ use super::{GuideResults, GuideSource, StepOutcome};
 use crate::screen::RELATION_VIEW;
 use crate::session::{OpenQuestion, Session};
 use crate::view_state::{self, ViewCommand};
-use lightcone_core::engine::Run;
-use lightcone_core::protocol::Lab;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::RecordId;
+use lightcone_engine::Run;
 use lightcone_guides::language::{Answer, Query, SeekTarget, StepCommand, simulate_to_end};
 use lightcone_guides::submission::Solution;
 use lightcone_guides::task::{DiagramSelection, TaskCheck, TaskVerdict, actions_used, cut_after, only_adds_actions};
 use lightcone_guides::{Guide, GuideStep, LocatedCommand, load_scenario};
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
 use lightcone_split::split_point;
+use lightcone_trace::RecordId;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -240,7 +240,7 @@ impl GuidePlayer {
         // A student's program may never finish, so it must not run here.
         let start = self.guide.steps.get(step).filter(|step| step.programming_task().is_some());
         let start = start.and_then(|step| step.start.as_ref()).unwrap_or(session.run().scenario());
-        let mut scratch = Session::new(start.clone());
+        let mut scratch = Session::new(session.labs(), start.clone());
         self.go_to_step(&mut scratch, step, false)?;
         self.resume_program(session);
         if !self.has_deviated(session) {
@@ -279,7 +279,7 @@ impl GuidePlayer {
     ) -> Result<Option<PlaybackTarget>, String> {
         match command {
             StepCommand::Load(name) => {
-                let next = paused_session(s, load_scenario(name)?);
+                let next = paused_session(s, load_scenario(s.labs(), name)?);
                 s.replace(next, String::new());
                 return Ok(None);
             }
@@ -569,7 +569,7 @@ impl GuidePlayer {
 
 /// A session paused at the start of a scenario.
 fn paused_session(previous: &Session, scenario: Scenario) -> Session {
-    let mut session = Session::new(scenario);
+    let mut session = Session::new(previous.labs(), scenario);
     session.pause();
     session.set_orientation(previous.view_state().orientation);
     session

@@ -4,8 +4,8 @@
 
 use super::{GuidePlayer, StepOutcome};
 use crate::session::Session;
-use lightcone_core::spec::Program;
 use lightcone_guides::ProgrammingTask;
+use lightcone_spec::Program;
 use xxhash_rust::xxh64::xxh64;
 
 /// The student's work on one programming task.

@@ -115,14 +115,15 @@ impl GuideResults {
 mod tests {
     use super::*;
     use crate::guide::{GuidePlayer, GuideSource, next_lab};
-    use crate::session::{Session, default_scenario};
+    use crate::session::{Session, default_session};
+    use lightcone_labs::BUILT_IN;
 
     /// Opens the example on a page of the manual.
     fn open_example(page: &str, stored: &str) -> (GuidePlayer, Session) {
         let (_, text) = page.split("````").nth(1).and_then(|block| block.split_once('\n')).expect("an example");
-        let guide = lightcone_guides::check_guide(text).expect("a guide");
+        let guide = lightcone_guides::check_guide(BUILT_IN, text).expect("a guide");
         let results = GuideResults::parse(&guide, stored);
-        (GuidePlayer::new(GuideSource::from_text(text), guide, results), Session::new(default_scenario()))
+        (GuidePlayer::new(GuideSource::from_text(text), guide, results), default_session())
     }
 
     /// The points for each task, as the grader would give them.
@@ -211,7 +212,7 @@ mod tests {
             GuideResults::parse(&player.guide, &player.results.to_text()).outcomes,
             [StepOutcome::Missed, StepOutcome::Read]
         );
-        assert_eq!(next_lab(&player).map(|lab| lab.id), Some("total-order"));
+        assert_eq!(next_lab(BUILT_IN, &player).map(|lab| lab.id), Some("total-order"));
         player.reset_step(0);
         player.go_to_step(&mut s, 0, false).expect("the guide has this step");
         player.submit_answer(&mut s, right.to_vec(), false);

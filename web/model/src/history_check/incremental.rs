@@ -1,7 +1,7 @@
 //! Checks a history against each consistency level of its model, incrementally.
 
 use crate::jobs::to_json;
-use lightcone_core::consistency::{
+use lightcone_consistency::{
     CheckResult, Consistency, History, IncrementalCheck, LineError, Model, SearchLimits, parse_history,
 };
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,8 @@
 use super::*;
 use crate::jobs::{JobRunner, WorkerMessage};
-use lightcone_core::engine::run;
-use lightcone_core::labs;
+use lightcone_engine::run;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
 
 /// A read returns a value that was overwritten before the read began.
 const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
@@ -32,7 +33,7 @@ fn a_history_gets_the_same_result_on_the_page_and_in_a_worker() {
     checker.open("stale.edn".into(), STALE.into());
     let job = checker.check_or_delegate(|| true).expect("there was no time for it here");
     assert!(checker.worker_progress.is_some() && checker.results.is_empty());
-    let mut runner = JobRunner::from_json(&job.to_json());
+    let mut runner = JobRunner::from_json(BUILT_IN, &job.to_json());
     let answer = std::iter::from_fn(|| runner.step()).find(WorkerMessage::is_final);
     let Some(WorkerMessage::Text(text)) = answer else { panic!("no answer: {answer:?}") };
     checker.handle_worker_result(&text);

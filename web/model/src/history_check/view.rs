@@ -3,10 +3,10 @@
 use super::{ConsistencyResult, HistoryCheckState};
 use crate::imported::MORE_LANES;
 use crate::log_viewer::to_sentence;
-use lightcone_core::base::format::capitalised;
-use lightcone_core::consistency::{Consistency, KNOSSOS_DIFFERENCES, Model, Verdict, format_verdict, operation_label};
-use lightcone_core::diagram::HistoryViewport;
-use lightcone_core::diagram::scene::{Point, Scene};
+use lightcone_base::format::capitalised;
+use lightcone_consistency::{Consistency, KNOSSOS_DIFFERENCES, Model, Verdict, format_verdict, operation_label};
+use lightcone_diagram::HistoryViewport;
+use lightcone_diagram::scene::{Point, Scene};
 use std::ops::Range;
 
 /// Where an operation is scrolled to, as a fraction of the canvas. What precedes it matters more than what follows.

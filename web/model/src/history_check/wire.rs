@@ -1,6 +1,6 @@
 //! Serde definitions for core's results, which the worker sends to the page.
 
-use lightcone_core::consistency::{CheckResult, Consistency, Verdict};
+use lightcone_consistency::{CheckResult, Consistency, Verdict};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::rc::Rc;
 

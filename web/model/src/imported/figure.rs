@@ -2,11 +2,11 @@
 
 use super::ImportedFile;
 use crate::export::{ExportOptions, ExportRange};
-use lightcone_core::diagram::legend::add_footer;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{HistoryFigure, LogFigure, lay_out_history, svg};
-use lightcone_core::export::ExportFormat;
+use lightcone_diagram::legend::add_footer;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{HistoryFigure, LogFigure, lay_out_history, svg};
+use lightcone_export::ExportFormat;
 use lightcone_split::split_point;
 
 impl ImportedFile {

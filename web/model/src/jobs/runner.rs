@@ -3,14 +3,15 @@
 use super::{FailingRunSummary, Job, ShrinkProgress, TestJob, WorkerMessage};
 use crate::export::RecordSelection;
 use crate::history_check::MultiLevelCheck;
-use lightcone_core::diagram::violation_summary;
-use lightcone_core::engine::Run;
-use lightcone_core::engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
-use lightcone_core::engine::explore::{BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle};
-use lightcone_core::engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, RunSize, Shrinker};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::grading::{InputError, TestRunner};
-use lightcone_core::scenario::Scenario;
+use lightcone_diagram::violation_summary;
+use lightcone_engine::Run;
+use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
+use lightcone_engine::explore::{BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle};
+use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, RunSize, Shrinker};
+use lightcone_export::ExportFormat;
+use lightcone_grading::{InputError, TestRunner};
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
 
 const RECORDS_PER_STEP: u32 = 2_000;
 
@@ -49,8 +50,8 @@ enum JobState {
 
 impl JobRunner {
     /// Parses a job. The first step reports any parse error.
-    pub fn from_json(text: &str) -> JobRunner {
-        let state = Job::from_json(text).map_or_else(|e| JobState::Failed(e.to_string()), initial_state);
+    pub fn from_json(labs: Labs, text: &str) -> JobRunner {
+        let state = Job::from_json(labs, text).map_or_else(|e| JobState::Failed(e.to_string()), initial_state);
         JobRunner(state)
     }
 

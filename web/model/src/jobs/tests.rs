@@ -1,13 +1,14 @@
 //! Tests of worker jobs.
 
 use super::*;
-use lightcone_core::engine::Run;
-use lightcone_core::engine::explore::{Condition, Fault};
-use lightcone_core::labs::{self, LABS};
+use lightcone_engine::Run;
+use lightcone_engine::explore::{Condition, Fault};
+use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, LABS};
 
 /// Runs a job and returns its messages after a round trip through JSON.
 fn run_job(job: &str) -> Vec<WorkerMessage> {
-    let mut runner = JobRunner::from_json(job);
+    let mut runner = JobRunner::from_json(BUILT_IN, job);
     let messages: Vec<WorkerMessage> =
         std::iter::from_fn(|| runner.step()).map(|message| WorkerMessage::from_json(&message.to_json())).collect();
     let (last, before) = messages.split_last().expect("there is an answer");
@@ -23,7 +24,7 @@ fn scenario_with_switch(lab: &str, switch: &'static str) -> Scenario {
 
 /// Asserts that a replay first breaks the reported rule at the reported record.
 fn assert_reproduces(failing_run: &FailingRunSummary) {
-    let mut run = lightcone_core::engine::run(labs::parse(&failing_run.scenario).expect("a scenario"));
+    let mut run = lightcone_engine::run(labs::parse(&failing_run.scenario).expect("a scenario"));
     if failing_run.settle {
         run.settle();
     }
@@ -31,7 +32,7 @@ fn assert_reproduces(failing_run: &FailingRunSummary) {
     assert_eq!((first.rule, first.id), (failing_run.rule.as_str(), failing_run.record));
     assert_eq!(run.trace().record(first.id).at_us, failing_run.at_us);
     // Replay again from the saved scenario, which includes settling.
-    let replay: Run = lightcone_core::engine::run(labs::parse(&run.scenario().to_json()).expect("a scenario"));
+    let replay: Run = lightcone_engine::run(labs::parse(&run.scenario().to_json()).expect("a scenario"));
     assert_eq!((replay.violations()[0].rule, replay.violations()[0].id), (first.rule, first.id));
 }
 
@@ -77,9 +78,9 @@ fn a_job_round_trips_through_json() {
     let (faults, watched) = (vec![Fault::Crash, Fault::Loss], vec!["total-order"]);
     let limits = Limits { faults, most: Some(3), watched, condition };
     let job = Job::Explore { scenario, runs: 7, limits };
-    assert_eq!(Job::from_json(&job.to_json()).expect("a job"), job);
+    assert_eq!(Job::from_json(BUILT_IN, &job.to_json()).expect("a job"), job);
     let job = Job::Shrink { scenario: scenario_with_switch("total-order", "no-acks") };
-    assert_eq!(Job::from_json(&job.to_json()).expect("a job"), job);
+    assert_eq!(Job::from_json(BUILT_IN, &job.to_json()).expect("a job"), job);
 }
 
 #[test]
@@ -97,7 +98,7 @@ fn a_failing_scenario_is_shrunk_and_a_passing_one_is_refused() {
 #[test]
 fn records_are_written_as_the_page_would_write_them() {
     let scenario = labs::parse(&LABS[0].spec().scenarios[0].json()).expect("a scenario");
-    let run = lightcone_core::engine::run(scenario.clone());
+    let run = lightcone_engine::run(scenario.clone());
     let record_count = run.trace().len();
     let partial = RecordSelection {
         first: 3,

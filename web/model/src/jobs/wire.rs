@@ -2,10 +2,10 @@
 
 use super::{Job, TestJob, WorkerMessage};
 use crate::export::RecordSelection;
-use lightcone_core::consistency::Model;
-use lightcone_core::engine::explore::{Condition, Fault, Limits};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::labs;
+use lightcone_consistency::Model;
+use lightcone_engine::explore::{Condition, Fault, Limits};
+use lightcone_export::ExportFormat;
+use lightcone_scenario::Labs;
 use lightcone_split::split_point;
 use serde::{Deserialize, Serialize};
 use std::error::Error;
@@ -67,10 +67,10 @@ impl Job {
         })
     }
 
-    pub(super) fn from_json(text: &str) -> Result<Job, Box<dyn Error>> {
+    pub(super) fn from_json(labs: Labs, text: &str) -> Result<Job, Box<dyn Error>> {
         Ok(match serde_json::from_str(text)? {
             WireJob::Explore { scenario, runs, faults, max_faults, watched, condition } => {
-                let scenario = labs::parse(&scenario)?;
+                let scenario = labs.parse(&scenario)?;
                 let spec = scenario.lab.spec();
                 let faults: Option<_> = faults.iter().map(|name| Fault::from_name(name)).collect();
                 let watched: Option<_> = watched.iter().map(|name| spec.rule(name).map(|rule| rule.name)).collect();
@@ -82,10 +82,10 @@ impl Job {
                 };
                 Job::Explore { scenario, runs, limits }
             }
-            WireJob::Shrink { scenario } => Job::Shrink { scenario: labs::parse(&scenario)? },
+            WireJob::Shrink { scenario } => Job::Shrink { scenario: labs.parse(&scenario)? },
             WireJob::ExportRecords { scenario, record_count, format, selection } => {
                 let format = ExportFormat::from_extension(&format).ok_or("there is no such format")?;
-                Job::ExportRecords { scenario: labs::parse(&scenario)?, record_count, format, selection }
+                Job::ExportRecords { scenario: labs.parse(&scenario)?, record_count, format, selection }
             }
             WireJob::CheckHistory { text, model } => {
                 let model = Model::ALL.into_iter().find(|known| known.name() == model);

@@ -1,9 +1,9 @@
 //! A log in words: its verdict, its notes and the list of its events.
 
 use super::{LogViewerState, to_sentence};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::consistency::Verdict;
-use lightcone_core::log_import::ClockKind;
+use lightcone_base::format::pluralize;
+use lightcone_consistency::Verdict;
+use lightcone_log_import::ClockKind;
 use std::ops::Range;
 
 impl LogViewerState {

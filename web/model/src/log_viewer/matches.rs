@@ -1,6 +1,6 @@
 //! Jobs and results of the browser's regular expression matcher.
 
-use lightcone_core::log_import::{ExecutionMatches, LogMatches, UNMATCHED};
+use lightcone_log_import::{ExecutionMatches, LogMatches, UNMATCHED};
 
 /// Time limits for the whole log and for the preview.
 const WHOLE_LOG_TIMEOUT_MS: u32 = 20_000;

@@ -1,8 +1,8 @@
 //! Reads a log without an expression, and applies the user's corrections.
 
 use super::{LogViewerState, describe_empty_log, to_sentence};
-use lightcone_core::base::format::{pluralize, with_thousands};
-use lightcone_core::log_import::{
+use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_log_import::{
     Corrections, ImportedLog, LinePart, ParsedLog, ProcessChoice, Reading, describe_unknown_log, import_log,
     suggested_expression,
 };

@@ -1,7 +1,7 @@
 //! State of the regular expression form and its preview.
 
 use super::MatchJob;
-use lightcone_core::log_import::{EVENT_FIRST, GOVECTOR, ONE_LINE, ParsedLog, validated_group_names};
+use lightcone_log_import::{EVENT_FIRST, GOVECTOR, ONE_LINE, ParsedLog, validated_group_names};
 
 /// Bytes at the start of the log that the preview parses.
 const PREVIEW_BYTES: usize = 20_000;

@@ -3,8 +3,8 @@
 use super::{LogCommand, LogViewerState, MatchJob};
 use crate::branches::parse_saved_object;
 use crate::saved_file::SAVED_TEXT_BYTES_MAX;
-use lightcone_core::base::json::{InputError, JsonObject, list};
-use lightcone_core::log_import::{Corrections, LinePart};
+use lightcone_base::json::{InputError, JsonObject, list};
+use lightcone_log_import::{Corrections, LinePart};
 
 const FORMAT: &str = "lightcone-log/1";
 const CORRECTION_KEYS: [(LinePart, &str); 3] =

@@ -14,8 +14,8 @@ fn a_log_is_distinguished_from_a_scenario_and_from_prose() {
     for text in [GOVECTOR, "{\"host\":\"a\",\"event\":\"x\",\"clock\":{\"a\":1}}", "P1 send 1\nP2 receive 1\n"] {
         assert!(is_log(text), "{text}");
     }
-    let scenario = lightcone_core::labs::LABS[0].spec().scenarios[0].json();
-    let line = lightcone_core::labs::parse(&scenario).expect("a scenario").to_json_line();
+    let scenario = lightcone_labs::LABS[0].spec().scenarios[0].json();
+    let line = lightcone_labs::parse(&scenario).expect("a scenario").to_json_line();
     let fenced = format!("Try this:\n```json\n{}\n```", scenario.replace('"', "”"));
     for text in [&*scenario, &line, &fenced, "", "Dear diary,", "<svg>\n</svg>"] {
         assert!(!is_log(text) && !may_be_log(text), "{text}");

@@ -2,10 +2,10 @@
 
 use super::LogCommand;
 use crate::imported::MORE_LANES;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::{LogCut, LogCutReport, LogGeometry, LogViewport};
-use lightcone_core::log_import::{ClockKind, Execution};
-use lightcone_core::spec::ClockLabels;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{LogCut, LogCutReport, LogGeometry, LogViewport};
+use lightcone_log_import::{ClockKind, Execution};
+use lightcone_spec::ClockLabels;
 
 /// Minimum and maximum distance between steps: room for a mark, and about a screen.
 const STEP_RANGE_PX: (f32, f32) = (3.0, 1_000.0);

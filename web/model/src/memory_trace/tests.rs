@@ -1,7 +1,8 @@
 //! Tests of memory traces: chunks, errors, cancellation and cache shapes.
 
 use super::*;
-use lightcone_core::coherence::{SharingPattern, SnoopingBus};
+use lightcone_coherence::SnoopingBus;
+use lightcone_memory_trace::SharingPattern;
 
 fn never_yield() -> bool {
     false

@@ -9,8 +9,8 @@ use crate::screen::Section;
 use crate::session::Session;
 use crate::session::time_sliced::{RECORDS_MAX, SeekProgress};
 use crate::view_state;
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::diagram::lay_out;
+use lightcone_base::format::with_thousands;
+use lightcone_diagram::lay_out;
 use lightcone_guides::glossary::Glossary;
 use std::rc::Rc;
 

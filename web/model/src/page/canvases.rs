@@ -3,10 +3,10 @@
 use crate::canvas_state::SceneRef;
 use crate::imported::ImportedKind;
 use crate::platform::{CanvasId, Platform};
-use lightcone_core::diagram::Orientation;
-use lightcone_core::diagram::legend::{DiagramNote, LegendSymbol};
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::Orientation;
+use lightcone_diagram::legend::{DiagramNote, LegendSymbol};
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

@@ -91,7 +91,9 @@ impl Page {
                 Some(command) => return self.update(Message::Command(command)),
                 None => return false,
             },
-            Message::Pasted(text) => return message_for_paste(text).is_some_and(|message| self.update(message)),
+            Message::Pasted(text) => {
+                return message_for_paste(self.labs(), text).is_some_and(|message| self.update(message));
+            }
             Message::Downloaded { part, succeeded } => return self.on_downloaded(part, succeeded),
             Message::Notice { text, is_error } => self.notices.show(text, is_error),
             Message::NoticeExpired => self.notices.dismiss(),

@@ -8,13 +8,12 @@ use crate::command::Command;
 use crate::controllers::{guide, program, script};
 use crate::log_viewer::to_sentence;
 use crate::session::Session;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::base::json::repair;
-use lightcone_core::diagram::svg;
-use lightcone_core::labs;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script::compile;
-use lightcone_core::spec::LabSpec;
+use lightcone_base::format::identifier_to_words;
+use lightcone_base::json::repair;
+use lightcone_diagram::svg;
+use lightcone_scenario::Scenario;
+use lightcone_script::compile;
+use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
 
 /// The notice's button after a run was replaced.
@@ -53,10 +52,14 @@ impl Page {
     }
 
     pub(crate) fn open_scenario_json(&mut self, text: &str) {
-        match labs::parse(text) {
+        match self.labs().parse(text) {
             Ok(scenario) => {
                 let is_definition = scenario.lab.spec().scenarios.iter().any(|builtin| builtin.json() == text);
-                self.open_session(if is_definition { Session::open_ended(scenario) } else { Session::new(scenario) });
+                self.open_session(if is_definition {
+                    Session::open_ended(self.labs(), scenario)
+                } else {
+                    Session::new(self.labs(), scenario)
+                });
             }
             Err(e) => self.notices.error(format!("The scenario cannot be opened. {e}")),
         }
@@ -64,9 +67,9 @@ impl Page {
 
     #[split_point("tools", Page)]
     pub(crate) fn open_script_text(&mut self, text: &str) {
-        match compile(text, None) {
+        match compile(self.labs(), text, None) {
             Ok(compiled) => {
-                self.open_session(Session::new(compiled.scenario));
+                self.open_session(Session::new(self.labs(), compiled.scenario));
                 self.notices.add_warnings(compiled.notes.iter().map(|note| to_sentence(note)).collect());
             }
             Err(error) => {
@@ -127,7 +130,7 @@ impl Page {
 
     pub(crate) fn open_new_run(&mut self, scenario: Scenario) {
         program::before_opening(self, scenario.lab);
-        let session = Session::new(scenario);
+        let session = Session::new(self.labs(), scenario);
         self.dialogs.run_dialog = None;
         self.notices.dismiss();
         guide::leave(self);

@@ -8,8 +8,9 @@ use crate::platform::Platform;
 use crate::session::Session;
 use crate::share_link::{Link, holds_run};
 use crate::storage::StorageArea;
-use lightcone_core::labs::{self, program::Edition};
-use lightcone_core::scenario::Scenario;
+use lightcone_program::Edition;
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh64::xxh64;
 
@@ -37,16 +38,22 @@ pub struct RecentRun {
 pub fn recent_runs(platform: &dyn Platform) -> Vec<RecentRun> {
     match platform.storage().read(StorageArea::Local, STORAGE_KEY) {
         Some(json) => serde_json::from_str(&json).unwrap_or_default(),
-        None => Vec::from_iter(platform.storage().load_saved(RUN_STORAGE_KEY).into_iter().find_map(read_last_run)),
+        None => Vec::from_iter(
+            platform
+                .storage()
+                .load_saved(RUN_STORAGE_KEY)
+                .into_iter()
+                .find_map(|stored| read_last_run(platform.labs(), stored)),
+        ),
     }
 }
 
 /// Earlier versions stored only the last run.
-fn read_last_run(stored: String) -> Option<RecentRun> {
+fn read_last_run(labs: Labs, stored: String) -> Option<RecentRun> {
     let (fragment, title) =
         SavedSession::hash_and_title(&stored).ok().or_else(|| holds_run(&stored).then(|| (stored.clone(), None)))?;
-    let lab_id = Link::parse(&fragment).value("lab").unwrap_or_default();
-    let lab = labs::all().find(|lab| lab.spec().id == lab_id).map_or("", |lab| lab.spec().title).into();
+    let lab_id = Link::parse(labs, &fragment).value("lab").unwrap_or_default();
+    let lab = labs.all().find(|lab| lab.spec().id == lab_id).map_or("", |lab| lab.spec().title).into();
     let title = title.unwrap_or_else(|| "Your last run".into());
     Some(RecentRun { title, lab, fragment: unique_fragment(&fragment, 0), checksum: 0, stored })
 }

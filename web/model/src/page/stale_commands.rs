@@ -7,7 +7,7 @@ use crate::command::{Command, DrawnArrow, MenuTarget, SessionCommand};
 use crate::script::{NameTarget, ScriptCommand};
 use crate::session::{DrawCommand, Session};
 use crate::view_state::ViewCommand;
-use lightcone_core::trace::{Action, MessageId, NodeId, RecordId};
+use lightcone_trace::{Action, MessageId, NodeId, RecordId};
 
 /// False if the command's handler would use an id or a name that the run lacks. Handlers that search for their target need
 /// no case here. An id that both runs have is accepted.

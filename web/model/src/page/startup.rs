@@ -18,7 +18,7 @@ use crate::platform::Platform;
 use crate::screen::ScreenState;
 use crate::session::Session;
 use crate::storage::StorageArea;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::theme::Theme;
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -52,7 +52,7 @@ impl Page {
             on_start_screen: is_start_url(&*platform),
             glossary: None,
             parent_page: None,
-            challenge: challenge::Challenges::new(platform.storage()),
+            challenge: challenge::Challenges::new(platform.labs(), platform.storage()),
             script: script::ScriptPanel::new(platform.storage()),
             documents: documents::DocumentDialogs::default(),
             explore: explore::Exploration::new(),

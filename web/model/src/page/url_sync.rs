@@ -12,9 +12,10 @@ use crate::platform::{Guard, HistoryEntryId, Platform};
 use crate::session::{Session, UndoHistory, default_scenario, landing_session};
 use crate::share_link::{self, Link, LinkTarget, join_sentences};
 use crate::storage::StorageArea;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::BuiltinScenario;
-use lightcone_core::{labs, script};
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_script as script;
+use lightcone_spec::BuiltinScenario;
 use std::cell::{Cell, RefCell};
 
 /// Debounce time for writing the URL.
@@ -140,7 +141,7 @@ impl Page {
             self.leave_history_entry();
             guide::leave(self);
             self.notices.dismiss();
-            self.replace_session(landing_session(), "go to the start screen".into());
+            self.replace_session(landing_session(self.labs()), "go to the start screen".into());
             self.url.recent_run.set(None);
             self.on_start_screen = true;
             return;
@@ -150,7 +151,9 @@ impl Page {
         let previous = self.url.previous_entries.extract_if(.., |entry| Some(entry.id) == revisited).last();
         // Following a link can be undone. Back and Forward cannot: undo continues where it was in that entry.
         let (target, history) = match previous {
-            Some(entry) => (Some(Ok((Session::from_saved(entry.session), None))), Some(entry.undo_history)),
+            Some(entry) => {
+                (Some(Ok((Session::from_saved(self.labs(), entry.session), None))), Some(entry.undo_history))
+            }
             None => (session_from_url(&*self.platform), revisited.map(|_| UndoHistory::default())),
         };
         self.leave_history_entry();
@@ -274,8 +277,8 @@ pub(super) fn is_start_url(platform: &dyn Platform) -> bool {
 pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<String>) {
     match session_from_url(platform) {
         Some(Ok(opened)) => opened,
-        Some(Err(message)) => (Session::new(default_scenario()), Some(message)),
-        None => (landing_session(), None),
+        Some(Err(message)) => (Session::new(platform.labs(), default_scenario(platform.labs())), Some(message)),
+        None => (landing_session(platform.labs()), None),
     }
 }
 
@@ -307,34 +310,40 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
         .iter()
         .filter(|text| SavedSession::belongs_to_hash(text, &hash))
         .chain(&recent)
-        .find_map(|text| SavedSession::parse(text).ok());
+        .find_map(|text| SavedSession::parse(platform.labs(), text).ok());
     if let Some(saved) = saved {
-        return Some(Ok((Session::from_saved(saved), None)));
+        return Some(Ok((Session::from_saved(platform.labs(), saved), None)));
     }
     if hash.split('&').next() == Some(STORED_RUN_FRAGMENT) {
         let candidates = if hash.contains(recent_runs::CHECKSUM_FIELD) { Vec::from_iter(recent) } else { saved_texts };
         hash = candidates.into_iter().find(|text| share_link::holds_run(text)).unwrap_or(hash);
     }
-    let link = Link::parse(&hash);
+    let link = Link::parse(platform.labs(), &hash);
     Some(match &link.target {
-        LinkTarget::Script(text) => match script::compile(text, None) {
-            Ok(compiled) => Ok(open_linked_run(compiled.scenario, &compiled.notes, &link)),
+        LinkTarget::Script(text) => match script::compile(platform.labs(), text, None) {
+            Ok(compiled) => Ok(open_linked_run(platform.labs(), compiled.scenario, &compiled.notes, &link)),
             Err(e) => fall_back_to_lab(
+                platform.labs(),
                 script::lab_id(text),
                 &to_sentence(&format!("The link cannot be opened. Its script has an error at {e}")),
             ),
         },
-        LinkTarget::Run(text) => match labs::parse(text) {
-            Ok(scenario) => Ok(open_linked_run(scenario, &[], &link)),
-            Err(e) => fall_back_to_lab(share_link::lab_id_in_json(text), &format!("The link cannot be opened. {e}")),
+        LinkTarget::Run(text) => match platform.labs().parse(text) {
+            Ok(scenario) => Ok(open_linked_run(platform.labs(), scenario, &[], &link)),
+            Err(e) => fall_back_to_lab(
+                platform.labs(),
+                share_link::lab_id_in_json(text),
+                &format!("The link cannot be opened. {e}"),
+            ),
         },
         LinkTarget::Invalid(lab, message) => {
-            fall_back_to_lab(lab.as_deref(), &format!("The link cannot be opened. {message}"))
+            fall_back_to_lab(platform.labs(), lab.as_deref(), &format!("The link cannot be opened. {message}"))
         }
         LinkTarget::Builtin(lab, id) => open_linked_builtin(platform, lab, id.as_deref(), &link),
-        LinkTarget::Guide(guide_name) => match guide::guide_from_hash(&hash) {
+        LinkTarget::Guide(guide_name) => match guide::guide_from_hash(platform.labs(), &hash) {
             Some((name, _)) => {
-                session_from_builtin(&guide::initial_lab(name).scenarios[0]).map(|session| (session, None))
+                session_from_builtin(platform.labs(), &guide::initial_lab(platform.labs(), name).scenarios[0])
+                    .map(|session| (session, None))
             }
             None => {
                 let available = crate::guide::builtin_names().collect::<Vec<_>>().join(", ");
@@ -347,23 +356,23 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
     })
 }
 
-fn open_linked_run(scenario: Scenario, notes: &[String], link: &Link) -> (Session, Option<String>) {
+fn open_linked_run(labs: Labs, scenario: Scenario, notes: &[String], link: &Link) -> (Session, Option<String>) {
     let damage_warning = link.warning.as_ref().map(|message| format!("The link is damaged. {message}"));
     let notes = join_sentences(notes.iter().chain(scenario.warnings().first()).map(|note| Some(to_sentence(note))));
-    let (session, view_warning) = Session::from_link(scenario, link);
+    let (session, view_warning) = Session::from_link(labs, scenario, link);
     (session, join_sentences([damage_warning, notes, view_warning]))
 }
 
-fn session_from_builtin(builtin: &BuiltinScenario) -> Result<Session, String> {
-    labs::parse(&builtin.json()).map(Session::new).map_err(|e| e.to_string())
+fn session_from_builtin(labs: Labs, builtin: &BuiltinScenario) -> Result<Session, String> {
+    labs.parse(&builtin.json()).map(|scenario| Session::new(labs, scenario)).map_err(|e| e.to_string())
 }
 
 /// Falls back to the first scenario of a broken link's lab.
-fn fall_back_to_lab(lab: Option<&str>, message: &str) -> LinkResult {
-    match lab.and_then(labs::find) {
+fn fall_back_to_lab(labs: Labs, lab: Option<&str>, message: &str) -> LinkResult {
+    match lab.and_then(|lab| labs.find(lab)) {
         Some(lab) => {
             let warning = format!("{message} Opened the {} lab instead.", lab.spec().title);
-            session_from_builtin(&lab.spec().scenarios[0]).map(|session| (session, Some(warning)))
+            session_from_builtin(labs, &lab.spec().scenarios[0]).map(|session| (session, Some(warning)))
         }
         None => Err(message.to_string()),
     }
@@ -371,11 +380,11 @@ fn fall_back_to_lab(lab: Option<&str>, message: &str) -> LinkResult {
 
 /// Opens a built-in scenario with the link's view settings.
 fn open_linked_builtin(platform: &dyn Platform, lab: &str, id: Option<&str>, link: &Link) -> LinkResult {
-    let Some(spec) = labs::find(lab).map(|lab| lab.spec()) else {
-        if link.has_program() && !platform.has_part(Part::Interpreter) {
+    let Some(spec) = platform.labs().find(lab).map(|lab| lab.spec()) else {
+        if link.has_program(platform.labs()) && !platform.has_part(Part::Interpreter) {
             return Err("The link cannot be opened: the Python interpreter could not be downloaded.".into());
         }
-        let available = labs::all().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
+        let available = platform.labs().all().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
         return Err(format!(
             "The link cannot be opened: there is no lab “{}”. Available labs: {available}.",
             share_link::truncate_for_error(lab)
@@ -387,9 +396,9 @@ fn open_linked_builtin(platform: &dyn Platform, lab: &str, id: Option<&str>, lin
         let message = format!(
             "The link cannot be opened: there is no scenario “{id}” in {lab}. Available scenarios: {available}."
         );
-        return fall_back_to_lab(Some(lab), &message);
+        return fall_back_to_lab(platform.labs(), Some(lab), &message);
     };
-    let mut session = session_from_builtin(builtin)?;
+    let mut session = session_from_builtin(platform.labs(), builtin)?;
     let warning = session.apply_link_view(link);
     Ok((session, warning))
 }

@@ -4,8 +4,8 @@ use super::{Page, PageMode};
 use crate::controllers::program;
 use crate::panel_layout::PanelSlot;
 use crate::screen::{Section, Sheet, Tool};
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::trace::frame::Panel;
+use lightcone_base::format::with_thousands;
+use lightcone_trace::frame::Panel;
 
 /// From top to bottom.
 pub const SECTIONS: [Section; 6] =

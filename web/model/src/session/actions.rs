@@ -5,15 +5,15 @@
 
 use super::Session;
 use crate::branches::unique_records;
-use lightcone_core::base::json::{InputError, JsonValue, millis_text};
-use lightcone_core::diagram::DiagramIndex;
-use lightcone_core::diagram::tooltips::describe_event;
-use lightcone_core::engine::Run;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script::action_command;
-use lightcone_core::spec::TIME_US_MAX;
-use lightcone_core::trace::causality::is_event;
-use lightcone_core::trace::{
+use lightcone_base::json::{InputError, JsonValue, millis_text};
+use lightcone_diagram::DiagramIndex;
+use lightcone_diagram::tooltips::describe_event;
+use lightcone_engine::Run;
+use lightcone_scenario::Scenario;
+use lightcone_script::action_command;
+use lightcone_spec::TIME_US_MAX;
+use lightcone_trace::causality::is_event;
+use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageId, MessageSelector, NodeId, PlannedAction, RecordId, RecordKind,
 };
 
@@ -302,13 +302,14 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
-    use super::super::default_scenario;
+    use super::super::default_session;
     use super::*;
-    use lightcone_core::labs;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
 
     /// Crashes P2 at the end of the first scenario, restarts it, and goes back to before that.
     fn crashed_and_rewound() -> (Session, u32) {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         session.playback.playing = false;
         session.seek_time(session.end_us());
         let end = session.run.position();
@@ -322,7 +323,7 @@ mod tests {
     fn count_crashes(session: &mut Session) -> usize {
         session.seek_time(session.end_us() + 1e6);
         let trace = session.run.trace();
-        (0..trace.len()).filter(|&id| trace.record(id).kind == lightcone_core::trace::RecordKind::Crash).count()
+        (0..trace.len()).filter(|&id| trace.record(id).kind == lightcone_trace::RecordKind::Crash).count()
     }
 
     #[test]
@@ -344,7 +345,7 @@ mod tests {
         session.seek_event(end - 2);
         session.apply_action(Action::Pause(0));
         let (planned, message) = (session.run.scenario().acts.len(), 0);
-        session.change_sent_message(message, lightcone_core::trace::MessageChange::Drop);
+        session.change_sent_message(message, lightcone_trace::MessageChange::Drop);
         let rows = session.action_rows();
         assert_eq!(rows.len(), planned + 1);
         assert_eq!(
@@ -357,7 +358,7 @@ mod tests {
 
     /// The first scenario, fully simulated, with the cursor at `at_us`.
     fn session_rewound_to(at_us: f64) -> Session {
-        let mut s = Session::new(default_scenario());
+        let mut s = default_session();
         s.seek_time(1e6);
         s.seek_time(at_us);
         s.pause();
@@ -402,7 +403,7 @@ mod tests {
 
     #[test]
     fn no_effect_is_awaited_at_the_latest_event_or_after_stepping() {
-        let mut s = Session::new(default_scenario());
+        let mut s = default_session();
         s.seek_time(20_000.0);
         s.pause();
         s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
@@ -424,7 +425,8 @@ mod tests {
     #[test]
     fn a_crash_in_the_middle_has_an_effect_in_every_lab() {
         for lab in labs::LABS {
-            let mut s = Session::new(labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
+            let mut s =
+                Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
             let until = s.run().scenario().until_us as f64;
             s.seek_time(until);
             s.seek_time(until / 4.0);

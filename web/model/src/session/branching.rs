@@ -5,14 +5,14 @@ use crate::branches::{
     Branch, BranchId, BranchTree, CompareTarget, ComparedClockCommand, Comparison, SavedSession, compare_settings,
 };
 use crate::share_link::{Link, join_sentences};
-use lightcone_core::base::format::shorten;
-use lightcone_core::base::json::{InputError, JsonValue, millis_text};
-use lightcone_core::diagram::{Axis, DiagramIndex, range_with_margins};
-use lightcone_core::engine::Run;
-use lightcone_core::labs;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::TIME_US_MAX;
-use lightcone_core::trace::{Action, ActionTime};
+use lightcone_base::format::shorten;
+use lightcone_base::json::{InputError, JsonValue, millis_text};
+use lightcone_diagram::{Axis, DiagramIndex, range_with_margins};
+use lightcone_engine::Run;
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_spec::TIME_US_MAX;
+use lightcone_trace::{Action, ActionTime};
 use std::rc::Rc;
 
 /// Cached runs of other branches. Each holds its trace and up to 256 snapshots. Rebuilding a run takes about 0.3 µs per
@@ -386,8 +386,8 @@ impl Session {
     }
 
     /// Restores a stored session, paused.
-    pub(crate) fn from_saved(saved: SavedSession) -> Session {
-        let mut session = Session::new((*saved.tree.current().scenario).clone());
+    pub(crate) fn from_saved(labs: Labs, saved: SavedSession) -> Session {
+        let mut session = Session::new(labs, (*saved.tree.current().scenario).clone());
         session.tree = saved.tree;
         session.builtin_id = session.tree.builtin_id;
         session.shown_branch = session.tree.current().id;
@@ -404,8 +404,8 @@ impl Session {
     }
 
     /// Opens a link's run at the link's time. Also returns a warning about invalid fields.
-    pub(crate) fn from_link(scenario: Scenario, link: &Link) -> (Session, Option<String>) {
-        let mut session = Session::new(scenario);
+    pub(crate) fn from_link(labs: Labs, scenario: Scenario, link: &Link) -> (Session, Option<String>) {
+        let mut session = Session::new(labs, scenario);
         if let Some(at_us) = link.value("t").and_then(|t| t.parse().ok()).filter(|t| (1..=TIME_US_MAX).contains(t)) {
             session.pause();
             // The link's other fields refer to past events.
@@ -430,7 +430,7 @@ impl Session {
     pub(crate) fn apply_link_fields(&mut self, value: impl Fn(&str) -> Option<String>) -> Option<String> {
         let spec = self.lab().spec();
         if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
-            && let Ok(origin) = labs::parse(&builtin.json())
+            && let Ok(origin) = self.labs().parse(&builtin.json())
         {
             self.builtin_id = Some(builtin.id);
             (self.tree.builtin_id, self.tree.original_scenario) = (self.builtin_id, Rc::new(origin));
@@ -509,22 +509,22 @@ impl Session {
             }
             CompareTarget::Switch(name) => {
                 scenario.setup.toggle_switch(name);
-                compare_settings::describe_differences(&scenario, self.run.scenario())
+                compare_settings::describe_differences(self.labs(), &scenario, self.run.scenario())
             }
             CompareTarget::Setting(field, json) => {
                 // Records and messages have other ids there.
                 scenario.acts = self.with_stable_references(0);
                 scenario = scenario.with_setup_field(field, json)?;
-                compare_settings::describe_differences(&scenario, self.run.scenario())
+                compare_settings::describe_differences(self.labs(), &scenario, self.run.scenario())
             }
             CompareTarget::Builtin(id) => {
                 let builtin =
                     self.lab().spec().scenario(id).ok_or_else(|| InputError::new(*id, "there is no such scenario"))?;
-                scenario = labs::parse(&builtin.json())?;
+                scenario = self.labs().parse(&builtin.json())?;
                 scenario.title.clone()
             }
         };
-        Ok((name, Session::recompiled(scenario).0))
+        Ok((name, Session::recompiled(self.labs(), scenario).0))
     }
 
     /// Adds a branch for another run and compares with it.
@@ -579,8 +579,8 @@ impl Session {
         let other = self.tree.find(self.comparison.as_ref()?.branch)?;
         let (ours, theirs) = (self.run.scenario(), &*other.scenario);
         let differences = [
-            compare_settings::describe_differences(ours, theirs),
-            compare_settings::describe_differences(theirs, ours),
+            compare_settings::describe_differences(self.labs(), ours, theirs),
+            compare_settings::describe_differences(self.labs(), theirs, ours),
         ];
         let is_variant = ours.title == theirs.title && !differences[0].is_empty();
         Some(if is_variant { differences } else { [self.tree.current().name.clone(), other.name.clone()] })
@@ -620,7 +620,9 @@ impl Session {
 mod tests {
     use super::super::default_scenario;
     use super::*;
-    use lightcone_core::engine;
+    use crate::session::default_session;
+    use lightcone_engine as engine;
+    use lightcone_labs::BUILT_IN;
 
     fn crash_json(node: &str) -> String {
         format!("{{\"crash\":{{\"node\":\"{node}\"}}}}")
@@ -628,7 +630,7 @@ mod tests {
 
     /// The first scenario, played to its end and then branched by crashing P2 at 60 ms.
     fn branched_session() -> Session {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         session.playback.playing = false;
         session.seek_time(session.branch_end_us());
         session.seek_time(60_000.0);
@@ -638,7 +640,7 @@ mod tests {
 
     #[test]
     fn acting_in_the_past_forks_but_acting_at_the_latest_event_does_not() {
-        let completed = engine::run(default_scenario());
+        let completed = engine::run(default_scenario(BUILT_IN));
         let mut session = branched_session();
         assert_eq!(session.tree.branches().len(), 2);
         assert_eq!(session.tree.current().name, "crash P2 at 60 ms");
@@ -654,7 +656,7 @@ mod tests {
 
     #[test]
     fn planned_actions_survive_an_earlier_action() {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         session.seek_time(60_000.0);
         let planned = session.run.scenario().acts.len();
         session.apply_action_json(&crash_json("P2")).expect("the action is valid");
@@ -676,7 +678,7 @@ mod tests {
         session.replace(next, "switch".into());
         session.delete_branch(0);
         session.fork_at_cursor();
-        session.replace(Session::new(default_scenario()), "open".into());
+        session.replace(default_session(), "open".into());
         let state = |s: &mut Session| {
             let saved = s.snapshot_for_storage(String::new());
             let branches: Vec<String> =
@@ -693,7 +695,7 @@ mod tests {
         }
         // Back at the beginning: one branch, nothing done, its future still known.
         assert_eq!(session.tree.branches().len(), 1);
-        assert_eq!(session.run.hash(), engine::run(default_scenario()).hash());
+        assert_eq!(session.run.hash(), engine::run(default_scenario(BUILT_IN)).hash());
         for expected in states.iter().rev().skip(1) {
             assert!(session.redo().is_some());
             assert_eq!(state(&mut session), *expected);
@@ -715,14 +717,15 @@ mod tests {
 
     #[test]
     fn a_cursor_between_simultaneous_events_is_restored() {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         session.seek_time(1e9);
         let trace = session.run.trace();
         let simultaneous = (4..trace.len()).find(|&id| trace.record(id).at_us == trace.record(id - 1).at_us);
         session.seek_event(simultaneous.expect("two events at once") - 1);
         let position = session.run.position();
         let saved = session.snapshot_for_storage("x".into());
-        let restored = Session::from_saved(SavedSession::parse(&saved.to_json()).expect("saved text parses"));
+        let restored =
+            Session::from_saved(BUILT_IN, SavedSession::parse(BUILT_IN, &saved.to_json()).expect("saved text parses"));
         assert_eq!((restored.run.position(), &restored.frame), (position, &session.frame));
         assert_eq!(restored.run.trace().len(), session.run.trace().len());
         session.rename_branch(0, "x");
@@ -731,7 +734,7 @@ mod tests {
         assert_eq!(session.run.position(), position);
         // The same by a link.
         let pairs = session.link_fields();
-        let mut linked = Session::new(session.scenario());
+        let mut linked = Session::new(BUILT_IN, session.scenario());
         linked.seek_time(session.playback.view_us);
         let _ = linked.apply_link_fields(|key| pairs.iter().find(|(k, _)| k == key).map(|(_, v)| v.clone()));
         assert_eq!((linked.run.position(), linked.view_settings()), (position, session.view_settings()));
@@ -749,7 +752,7 @@ mod tests {
         session.seek_time(100_000.0);
         session.sync_compared_cursor();
         let position = |s: &Session| s.comparison.as_ref().map(|c| c.run.position());
-        assert_eq!(position(&session), Some(engine::run(default_scenario()).trace().count_until(100_000)));
+        assert_eq!(position(&session), Some(engine::run(default_scenario(BUILT_IN)).trace().count_until(100_000)));
         // Entering the compared branch swaps the sides; deleting it ends the comparison.
         session.enter_branch(0);
         assert_eq!(session.comparison.as_ref().map(|c| c.branch), Some(1));
@@ -770,7 +773,7 @@ mod tests {
 
     #[test]
     fn a_seed_is_a_whole_number() {
-        let session = Session::new(default_scenario());
+        let session = default_session();
         for invalid in ["", "x", "-1", "1.5", "18446744073709551616"] {
             assert!(session.with_seed(invalid).is_err(), "{invalid}");
         }

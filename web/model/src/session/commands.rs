@@ -2,10 +2,10 @@
 
 use super::Session;
 use crate::command::SessionCommand;
-use lightcone_core::diagram::Orientation;
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::RecordId;
-use lightcone_core::trace::causality::is_event;
+use lightcone_diagram::Orientation;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::is_event;
 
 impl Session {
     pub fn handle(&mut self, command: SessionCommand) {

@@ -1,10 +1,10 @@
 //! What happens after the user has acted: the run goes on until the consequences are over.
 
 use super::Session;
-use lightcone_core::engine::Run;
-use lightcone_core::spec::{LinkChange, TIME_US_MAX};
-use lightcone_core::trace::Action;
-use lightcone_core::trace::frame::Status;
+use lightcone_engine::Run;
+use lightcone_spec::{LinkChange, TIME_US_MAX};
+use lightcone_trace::Action;
+use lightcone_trace::frame::Status;
 
 /// Records that are simulated at once to reach an action.
 const LOOKAHEAD_RECORDS_MAX: u32 = 5_000;
@@ -99,7 +99,7 @@ impl Session {
         let last_action_us = scenario.acts.iter().filter_map(|planned| self.action_time_us(planned.when)).max();
         self.seek_time(0.0);
         self.fork(name);
-        (scenario, self.script.dropped) = Session::recompiled(scenario);
+        (scenario, self.script.dropped) = Session::recompiled(self.labs(), scenario);
         self.run = Run::new(scenario);
         self.run_generation += 1;
         self.on_run_replaced(0.0, None);

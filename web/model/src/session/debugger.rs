@@ -1,13 +1,13 @@
 //! The handlers and variables of a program's run, computed when a view asks for them.
 
 use super::{RecordIdsCacheKey, Session};
-use lightcone_core::engine::Run;
-use lightcone_core::labs::program::NO_ERRORS;
-use lightcone_core::protocol::InterruptionKind;
-use lightcone_core::spec::RuleKind;
-use lightcone_core::trace::debugger::{Handler, Variable};
-use lightcone_core::trace::frame::Status;
-use lightcone_core::trace::{NodeId, RecordId, RecordKind};
+use lightcone_engine::Run;
+use lightcone_program::NO_ERRORS;
+use lightcone_protocol::InterruptionKind;
+use lightcone_spec::RuleKind;
+use lightcone_trace::debugger::{Handler, Variable};
+use lightcone_trace::frame::Status;
+use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -4,11 +4,11 @@
 //! again, so that no other arrow moves.
 
 use super::Session;
-use lightcone_core::base::json::{InputError, Payload, quote};
-use lightcone_core::diagram::Axis;
-use lightcone_core::engine::Run;
-use lightcone_core::spec::Value;
-use lightcone_core::trace::{
+use lightcone_base::json::{InputError, Payload, quote};
+use lightcone_diagram::Axis;
+use lightcone_engine::Run;
+use lightcone_spec::Value;
+use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageSelector, NodeId, PlannedAction, RecordId, RecordKind, RequestAction,
 };
 use std::collections::BTreeMap;
@@ -296,7 +296,8 @@ pub enum DrawCommand {
 mod tests {
     use super::*;
     use crate::session::default_scenario;
-    use lightcone_core::scenario::Scenario;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_scenario::Scenario;
 
     fn point_at_ms(node: NodeId, ms: u64) -> LanePoint {
         LanePoint { node, at_us: ms * 1_000 }
@@ -311,7 +312,7 @@ mod tests {
 
     #[test]
     fn an_edit_changes_only_its_own_arrow() {
-        let mut s = Session::new(Scenario::empty(default_scenario().lab));
+        let mut s = Session::new(BUILT_IN, Scenario::empty(default_scenario(BUILT_IN).lab));
         let message = |from, to, text: &str| DrawCommand::AddMessage {
             from: point_at_ms(0, from),
             to: point_at_ms(1, to),
@@ -336,8 +337,8 @@ mod tests {
 
     #[test]
     fn drawing_in_a_scenario_keeps_its_arrows() {
-        for builtin in default_scenario().lab.spec().scenarios {
-            let mut s = Session::new(lightcone_core::labs::parse(&builtin.json()).expect("a scenario"));
+        for builtin in default_scenario(BUILT_IN).lab.spec().scenarios {
+            let mut s = Session::new(BUILT_IN, lightcone_labs::parse(&builtin.json()).expect("a scenario"));
             s.seek_time(s.end_us());
             let before = arrows(&s);
             s.handle_draw_command(DrawCommand::AddLocalEvent(s.first_free_point(0, 0.0))).expect("a valid edit");

@@ -1,13 +1,13 @@
 //! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
 
 use super::{ScenarioCacheKey, Session};
-use lightcone_core::diagram::{
+use lightcone_diagram::{
     Axis, AxisScale, DefaultView, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, KeyEvent, Orientation,
 };
-use lightcone_core::engine::Run;
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::frame::Panel;
-use lightcone_core::trace::{NodeId, RecordId};
+use lightcone_engine::Run;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::frame::Panel;
+use lightcone_trace::{NodeId, RecordId};
 use std::cell::OnceCell;
 
 /// A longer run is fitted only as an overview. Otherwise its axis is linear, and scrolls.

@@ -2,9 +2,9 @@
 
 use super::Session;
 use crate::load_test::{LoadTest, LoadTestStatus};
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::base::json::InputError;
-use lightcone_core::trace::Action;
+use lightcone_base::format::with_thousands;
+use lightcone_base::json::InputError;
+use lightcone_trace::Action;
 
 /// Records between deadline checks: tens of microseconds.
 const RECORDS_PER_DEADLINE_CHECK: u32 = 32;

@@ -1,10 +1,10 @@
 //! The moments that a link can name: a scenario's chapters, or else events such as a crash or a new leader.
 
 use super::Session;
-use lightcone_core::diagram::KeyMoment;
-use lightcone_core::labs::legacy_moment_names;
-use lightcone_core::spec::Chapter;
-use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::KeyMoment;
+use lightcone_lab_common::legacy_moment_names;
+use lightcone_spec::Chapter;
+use lightcone_trace::{RecordId, RecordKind};
 
 /// Characters of a link's value quoted in an error.
 const QUOTED_CHARS_MAX: usize = 40;
@@ -119,13 +119,14 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lightcone_core::labs;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn an_election_has_moments_for_its_timer_its_leader_and_the_first_reply() {
         let lab = labs::find("raft-lock").expect("the lab and scenario are built in");
         let builtin = lab.spec().scenario("leader-crash").expect("the lab and scenario are built in");
-        let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+        let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
         s.find_moments();
         let words: Vec<String> = s.key_moments().into_iter().map(|moment| moment.words).collect();
         let joined = words.join("; ");
@@ -138,7 +139,7 @@ mod tests {
     fn a_moment_is_found_by_its_number_or_label() {
         let lab = labs::find("raft-lock").expect("the lab and scenario are built in");
         let builtin = lab.spec().scenario("leader-crash").expect("the lab and scenario are built in");
-        let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+        let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
         s.seek_named_moment("first answer").expect("the former wording still works");
         s.seek_named_moment("Crash").expect("there is a crash");
         let crash = s.playback.view_us;
@@ -162,7 +163,7 @@ mod tests {
             ("first-election", "S2 receives vote yes term 1 from S3"),
         ] {
             let builtin = lab.spec().scenario(id).expect("the lab and scenario are built in");
-            let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+            let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
             s.set_selection([Some(0), None]);
             s.seek_named_moment("leads").expect("a leader is elected");
             assert_eq!(
@@ -182,8 +183,8 @@ mod tests {
             ("raft-lock", "S2: candidate 2", "S2: candidate (term 2)"),
             ("total-order", "P2: deliver P1#1", "P2 delivers P1#1"),
         ] {
-            let time = |builtin: &lightcone_core::spec::BuiltinScenario, words| {
-                let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+            let time = |builtin: &lightcone_spec::BuiltinScenario, words| {
+                let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
                 s.seek_named_moment(words).ok().map(|()| s.playback.view_us)
             };
             let mut all = labs::find(lab).expect("the lab and scenario are built in").spec().scenarios.iter();
@@ -196,7 +197,7 @@ mod tests {
     fn a_link_may_name_an_event_by_its_id() {
         let builtin = labs::find("raft-lock").and_then(|lab| lab.spec().scenario("leader-crash")).expect("a scenario");
         let time = |query| {
-            let mut s = Session::new(labs::parse(&builtin.json()).expect("a scenario"));
+            let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
             s.seek_named_moment(query).ok().map(|()| s.playback.view_us)
         };
         assert_eq!(["crash.S1.1", "crash.1"].map(time), [Some(400_000.0); 2]);
@@ -206,7 +207,7 @@ mod tests {
 
     #[test]
     fn a_link_may_name_a_message_without_quotes() {
-        let mut s = Session::new(crate::session::default_scenario());
+        let mut s = crate::session::default_session();
         s.seek_named_moment("P2 receives m1 from P1").expect("the first arrival is a key moment");
         assert_eq!(s.frame().event.map(|id| s.run().label(id)).as_deref(), Some("m1"));
     }

@@ -1,8 +1,8 @@
 //! The level of detail, and which steps of an overview are open.
 
 use super::Session;
-use lightcone_core::diagram::{Axis, AxisScale, DetailLevel, LINK_LAYER};
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::{Axis, AxisScale, DetailLevel, LINK_LAYER};
+use lightcone_trace::RecordId;
 
 /// Playback opens this many earlier steps besides the current one, if their messages are still in flight.
 const OVERLAPPING_STEPS_MAX: usize = 2;

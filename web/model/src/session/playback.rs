@@ -2,9 +2,9 @@
 
 use super::actions::FirstEffect;
 use super::{RECORDS_PER_FRAME, Session};
-use lightcone_core::protocol::InterruptionKind;
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::RecordId;
+use lightcone_protocol::InterruptionKind;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
 
 /// Multiples of the normal pace. The last means "as fast as possible".
 pub const PACES: [f64; 8] = [0.1, 0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY];

@@ -2,10 +2,10 @@
 
 use super::Session;
 use super::moments::LOOKAHEAD_RECORDS_MAX;
-use lightcone_core::diagram::{DiagramIndex, ResolvedSteps};
-use lightcone_core::engine::Run;
-use lightcone_core::engine::story::Story;
-use lightcone_core::trace::{NodeId, RecordId, RecordKind};
+use lightcone_diagram::{DiagramIndex, ResolvedSteps};
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+use lightcone_trace::{NodeId, RecordId, RecordKind};
 
 /// What a presentation knows about its run in advance.
 pub struct PresentationPlan {
@@ -95,14 +95,15 @@ impl Session {
 mod tests {
     use super::*;
     use crate::guide::PlaybackTarget;
-    use lightcone_core::labs;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn a_presentation_without_steps_goes_back_from_a_violation() {
         let builtin = labs::LABS[0].spec().scenario("broken-no-merge").expect("the lab and scenario are built in");
         let mut scenario = labs::parse(&builtin.json()).expect("built-in scenarios parse");
         scenario.title.clear();
-        let mut s = Session::new(scenario);
+        let mut s = Session::new(BUILT_IN, scenario);
         let plan = PresentationPlan::from_session(&s);
         s.go_to_violation(false);
         assert_eq!(plan.current_stop(&s), Some(plan.run.violations()[0].id));
@@ -115,7 +116,7 @@ mod tests {
         let builtin = labs::find("raft-lock")
             .and_then(|lab| lab.spec().scenario("broken-joint"))
             .expect("the lab and scenario are built in");
-        let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+        let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
         let (plan, mut stops) = (PresentationPlan::from_session(&s), Vec::new());
         while let Some(id) = plan.next_stop(&s) {
             s.ignore_stops();

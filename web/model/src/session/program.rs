@@ -2,12 +2,13 @@
 
 use super::Session;
 use super::framing::initial_axis;
-use lightcone_core::diagram::default_view;
-use lightcone_core::labs::program::examples;
-use lightcone_core::labs::{self, program};
-use lightcone_core::protocol::{InterruptionKind, Lab};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{BuiltinScenario, Program};
+use lightcone_diagram::default_view;
+use lightcone_program as program;
+use lightcone_program::examples;
+use lightcone_protocol::{InterruptionKind, Lab};
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{BuiltinScenario, Program};
 use std::rc::Rc;
 
 /// The branches of edits are named like this, followed by a number.
@@ -18,8 +19,8 @@ const EDIT_BRANCHES_MAX: usize = 6;
 const SYNCHRONOUS_RECORDS_MAX: u32 = 4_000;
 const HIGHLIGHTED_EVENTS_MAX: usize = 500;
 
-fn parse_builtin(builtin: &BuiltinScenario) -> Option<Scenario> {
-    labs::parse(&builtin.json()).ok()
+fn parse_builtin(labs: Labs, builtin: &BuiltinScenario) -> Option<Scenario> {
+    labs.parse(&builtin.json()).ok()
 }
 
 /// Applies the user's changes to `base` to a new version of it.
@@ -58,10 +59,10 @@ impl Session {
         let builtin = self.builtin_id.and_then(|id| lab.spec().scenario(id).or(lab.spec().scenarios.first()));
         let base = self
             .builtin()
-            .and_then(parse_builtin)
+            .and_then(|builtin| parse_builtin(self.labs(), builtin))
             .unwrap_or_else(|| (*self.tree.original_scenario).clone())
             .with_lab(lab);
-        let origin = builtin.and_then(parse_builtin).unwrap_or_else(|| base.clone());
+        let origin = builtin.and_then(|builtin| parse_builtin(self.labs(), builtin)).unwrap_or_else(|| base.clone());
         let mut next = self.restarted_with(rebase(self.run.scenario().with_lab(lab), &base, &origin));
         let until_us = next.run.scenario().until_us;
         let is_complete = next.run.seek_time(until_us, SYNCHRONOUS_RECORDS_MAX);
@@ -131,10 +132,11 @@ impl Session {
 mod tests {
     use super::*;
     use crate::session::default_scenario;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn a_changed_scenario_function_keeps_what_the_user_has_added() {
-        let full = default_scenario();
+        let full = default_scenario(BUILT_IN);
         let with = |indices: &[usize], seed| Scenario {
             acts: indices.iter().map(|i| full.acts[*i].clone()).collect(),
             seed,

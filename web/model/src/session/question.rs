@@ -3,9 +3,9 @@
 //! The records after the cursor are discarded rather than hidden, so that no pane, tooltip or search can show them.
 
 use super::Session;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::{DiagramView, ring_upcoming_event};
-use lightcone_core::trace::{Record, RecordId};
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{DiagramView, ring_upcoming_event};
+use lightcone_trace::{Record, RecordId};
 
 #[derive(Clone)]
 pub(crate) struct OpenQuestion {

@@ -9,12 +9,13 @@ pub use holding::HeldMessage;
 
 use super::{ScenarioCacheKey, Session};
 use crate::script::NameTarget;
-use lightcone_core::engine::Run;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script::edit::{self, Insertion};
-use lightcone_core::script::{CompiledScript, Placement, ScriptError, action_command};
-use lightcone_core::trace::{Action, ActionTime, MessageSelector, RecordKind};
+use lightcone_engine::Run;
+use lightcone_scenario::Labs;
+use lightcone_scenario::Scenario;
+use lightcone_script::edit::{self, Insertion};
+use lightcone_script::{CompiledScript, Placement, ScriptError, action_command};
 use lightcone_split::split_point;
+use lightcone_trace::{Action, ActionTime, MessageSelector, RecordKind};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -53,13 +54,16 @@ impl Session {
     pub fn script(&self) -> Compilation {
         let mut cache = self.script.cache.borrow_mut();
         cache.take_if(|(key, _)| *key != self.run_key());
-        cache.get_or_insert_with(|| (self.run_key(), edit::script_of(self.run.scenario()).map(Rc::new))).1.clone()
+        cache
+            .get_or_insert_with(|| (self.run_key(), edit::script_of(self.labs(), self.run.scenario()).map(Rc::new)))
+            .1
+            .clone()
     }
 
     pub(crate) fn compile_edit(&self, text: &str) -> Result<CompiledScript, ScriptError> {
         match self.script() {
             Ok(script) => script.compile_edit(text),
-            Err(_) => lightcone_core::script::compile(text, Some(self.run.scenario())),
+            Err(_) => lightcone_script::compile(self.labs(), text, Some(self.run.scenario())),
         }
     }
 
@@ -68,7 +72,7 @@ impl Session {
     pub fn script_text(&self) -> String {
         let printed = || {
             self.script()
-                .map_or_else(|_| lightcone_core::script::print(self.run.scenario()), |script| script.text().into())
+                .map_or_else(|_| lightcone_script::print(self.labs, self.run.scenario()), |script| script.text().into())
         };
         self.run.scenario().last_script().map_or_else(printed, String::from)
     }
@@ -83,8 +87,11 @@ impl Session {
         self.script.synced = Some(self.run_key());
         let mut scenario = self.run.scenario().clone();
         // The text of an unchanged run stays, even if this version would compile it differently.
-        let updated =
-            if scenario.script().is_some() { edit::updated_script(&scenario).map(Rc::new) } else { self.script().ok() };
+        let updated = if scenario.script().is_some() {
+            edit::updated_script(self.labs(), &scenario).map(Rc::new)
+        } else {
+            self.script().ok()
+        };
         let Some(updated) = updated else { return };
         scenario.set_script(Some(updated.text().into()));
         self.script.cache.replace(Some((self.run_key(), Ok(updated))));
@@ -93,8 +100,8 @@ impl Session {
     }
 
     /// Compiles the script for other settings, so that its order still holds. Also returns the commands that had to go.
-    pub(super) fn recompiled(scenario: Scenario) -> (Scenario, Vec<String>) {
-        let edited = scenario.last_script().and_then(|_| edit::compile_possible(&scenario).ok());
+    pub(super) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<String>) {
+        let edited = scenario.last_script().and_then(|_| edit::compile_possible(labs, &scenario).ok());
         edited.map_or((scenario, Vec::new()), |edited| (edited.compiled.scenario, edited.dropped))
     }
 
@@ -150,8 +157,11 @@ impl Session {
 
     /// Rows only have an order, so the events then move to their places in it.
     pub(super) fn write_drawing_as_rows(&mut self) {
-        if let Some(compiled) =
-            self.run.scenario().last_script().and_then(|text| edit::with_rows_of(text, self.run.scenario()))
+        if let Some(compiled) = self
+            .run
+            .scenario()
+            .last_script()
+            .and_then(|text| edit::with_rows_of(self.labs(), text, self.run.scenario()))
         {
             let until_us = compiled.scenario.until_us;
             self.load_script(compiled, until_us);

@@ -2,13 +2,13 @@
 
 use super::WINDOW_SPAN_MIN;
 use super::framing::initial_axis;
-use lightcone_core::diagram::{
+use lightcone_diagram::{
     Axis, AxisScale, DefaultView, DetailLevel, FIT_TOLERANCE, Framing, LINK_LAYER, LOGICAL_STEP,
     message_kind_of_record, range_with_margins,
 };
-use lightcone_core::engine::Run;
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::RecordId;
+use lightcone_engine::Run;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
 use std::rc::Rc;
 
 /// The diagram's assumed width until it is measured.

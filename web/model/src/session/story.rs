@@ -1,12 +1,12 @@
 //! The steps that the screen tells: the scenario's own, and automatic ones where those do not apply.
 
 use super::{ScenarioCacheKey, Session};
-use lightcone_core::diagram::{KeyEvent, ResolvedSteps, step_at};
-use lightcone_core::engine::Run;
-use lightcone_core::engine::story::{Story, StoryBuilder};
-use lightcone_core::protocol::episodes::EpisodeKind;
-use lightcone_core::scenario::{Scenario, Step, TITLE_BYTES_MAX};
-use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::{KeyEvent, ResolvedSteps, step_at};
+use lightcone_engine::Run;
+use lightcone_engine::story::{Story, StoryBuilder};
+use lightcone_protocol::episodes::EpisodeKind;
+use lightcone_scenario::{Scenario, Step, TITLE_BYTES_MAX};
+use lightcone_trace::{RecordId, RecordKind};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,12 +1,14 @@
 //! The session without a browser.
 
 use super::*;
-use lightcone_core::labs;
-use lightcone_core::trace::frame::ProcessFrame;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
+use lightcone_labs::LABS;
+use lightcone_trace::frame::ProcessFrame;
 
 #[test]
 fn playing_reaches_the_end_and_stops_there() {
-    let mut session = Session::new(default_scenario());
+    let mut session = default_session();
     for _ in 0..100_000 {
         session.tick(0.016);
     }
@@ -18,7 +20,7 @@ fn playing_reaches_the_end_and_stops_there() {
 fn an_action_at_the_end_plays_until_it_has_an_effect() {
     let play_after_action = |lab: &str, action: &str| {
         let spec = labs::find(lab).expect("a lab").spec();
-        let mut session = Session::new(labs::parse(&spec.scenarios[0].json()).expect("a scenario"));
+        let mut session = Session::new(BUILT_IN, labs::parse(&spec.scenarios[0].json()).expect("a scenario"));
         session.seek_time(session.end_us());
         session.playback.playing = false;
         session.apply_action_json(action).expect("the action is valid");
@@ -43,7 +45,7 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
 
 #[test]
 fn actions_in_the_middle_replay_to_the_same_trace() {
-    let mut session = Session::new(default_scenario());
+    let mut session = default_session();
     session.seek_time(60_000.5);
     session.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
     session.step(true);
@@ -54,7 +56,7 @@ fn actions_in_the_middle_replay_to_the_same_trace() {
         .expect("the action is valid");
     session.seek_time(400_000.0);
     let text = session.scenario().to_json();
-    let replay = lightcone_core::engine::run(labs::parse(&text).expect("what was saved can be read"));
+    let replay = lightcone_engine::run(labs::parse(&text).expect("what was saved can be read"));
     assert_eq!(replay.hash(), session.run.hash());
 }
 
@@ -62,7 +64,7 @@ fn actions_in_the_middle_replay_to_the_same_trace() {
 fn playback_stops_at_the_first_violation() {
     let spec = LABS[0].spec();
     let broken = spec.scenario(spec.switches[0].scenario).expect("the lab and scenario are built in");
-    let mut session = Session::new(labs::parse(&broken.json()).expect("a scenario"));
+    let mut session = Session::new(BUILT_IN, labs::parse(&broken.json()).expect("a scenario"));
     while session.playback.playing {
         session.tick(0.016);
     }
@@ -73,7 +75,7 @@ fn playback_stops_at_the_first_violation() {
 
 #[test]
 fn fewer_processes_keep_the_actions_that_are_still_valid() {
-    let session = Session::new(default_scenario());
+    let session = default_session();
     let smaller = session.with_setup("processes", "2").expect("two are enough");
     assert!(smaller.run.scenario().acts.len() < session.run.scenario().acts.len());
     assert!(session.with_setup("processes", "99").is_err());
@@ -82,7 +84,7 @@ fn fewer_processes_keep_the_actions_that_are_still_valid() {
 #[test]
 fn two_actions_in_a_row_at_the_end_stay_in_one_branch() {
     for lab in labs::LABS {
-        let mut session = Session::new(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+        let mut session = Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
         session.seek_time(session.end_us());
         for _ in 0..2 {
             let action = session.run().scenario().acts.iter().rev().find_map(|planned| match &planned.act {

@@ -2,11 +2,11 @@
 //! changed. A long seek can be cancelled; a rebuilt run is swapped in when it has caught up.
 
 use super::Session;
-use lightcone_core::base::json::InputError;
-use lightcone_core::diagram::DiagramIndex;
-use lightcone_core::engine::Run;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{Setup, Value};
+use lightcone_base::json::InputError;
+use lightcone_diagram::DiagramIndex;
+use lightcone_engine::Run;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{Setup, Value};
 
 /// Records simulated synchronously: tens of milliseconds in the busiest lab.
 const SYNCHRONOUS_RECORDS_MAX: u32 = 10_000;
@@ -175,12 +175,13 @@ mod tests {
     use super::*;
     use crate::command::SessionCommand;
     use crate::session::Session;
-    use lightcone_core::labs;
-    use lightcone_core::labs::LABS;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_labs::LABS;
 
     fn long_session(until_ms: u64) -> Session {
         let text = format!(r#"{{"format":"lightcone/1","lab":"raft-lock","until_ms":{until_ms}}}"#);
-        let mut session = Session::new(labs::parse(&text).expect("a scenario"));
+        let mut session = Session::new(BUILT_IN, labs::parse(&text).expect("a scenario"));
         session.pause();
         session
     }
@@ -222,7 +223,7 @@ mod tests {
     fn session_with_display_setting() -> (Session, &'static str) {
         let lab = LABS.iter().find(|lab| lab.spec().shows.is_some()).expect("some lab shows one thing");
         let json = lab.spec().scenarios[1].json();
-        let mut session = Session::new(labs::parse(&json).expect("a scenario"));
+        let mut session = Session::new(BUILT_IN, labs::parse(&json).expect("a scenario"));
         session.playback.playing = false;
         session.seek_time(1e9);
         (session, lab.spec().shows.expect("the lab has a display setting"))

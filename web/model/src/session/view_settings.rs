@@ -3,9 +3,9 @@
 use super::playback::SPEEDS;
 use super::{Session, WINDOW_SPAN_MIN};
 use crate::view_state;
-use lightcone_core::diagram::{Axis, DetailLevel, DiagramIndex, LINK_LAYER, Orientation, lane_order};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::{NodeId, RecordId};
+use lightcone_diagram::{Axis, DetailLevel, DiagramIndex, LINK_LAYER, Orientation, lane_order};
+use lightcone_spec::ClockLabels;
+use lightcone_trace::{NodeId, RecordId};
 
 /// Largest window edge accepted, in microseconds: beyond any run.
 const WINDOW_EDGE_MAX: f64 = (1u64 << 50) as f64;
@@ -279,14 +279,15 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
-    use super::super::default_scenario;
+    use super::super::default_session;
     use super::*;
-    use lightcone_core::labs;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
 
     #[test]
     fn the_logical_axis_is_read_by_both_names_and_written_as_order() {
         for name in ["order", "logical"] {
-            let mut session = Session::new(default_scenario());
+            let mut session = default_session();
             session.set_axis(Axis::Time);
             assert_eq!(session.apply_view_settings(&to_settings(&[("a", name)])), None);
             assert_eq!(session.axis(), Axis::Logical);
@@ -296,7 +297,7 @@ mod tests {
 
     #[test]
     fn view_settings_round_trip_and_invalid_ones_change_nothing() {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         session.set_axis(Axis::Logical);
         session.detail_level.clock_labels = ClockLabels::Both;
         session.zoom(0.5, 0.0);
@@ -314,7 +315,7 @@ mod tests {
         session.seek_event(2);
         session.selection.selected = [Some(1), Some(2)];
         let settings = session.view_settings();
-        let mut other = Session::new(default_scenario());
+        let mut other = default_session();
         other.seek_event(2);
         assert_ne!(other.view_settings(), settings);
         assert_eq!(other.apply_view_settings(&settings), None);
@@ -337,7 +338,7 @@ mod tests {
 
     #[test]
     fn invalid_lanes_are_reported_and_valid_ones_are_applied() {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         let warning = session.apply_view_settings(&to_settings(&[
             ("o", "3,9,x,3"),
             ("c", "0,2,70000"),
@@ -362,7 +363,7 @@ mod tests {
             session.seek_time(1e9);
             session.index.kinds().to_vec()
         };
-        let lab = lightcone_core::labs::LABS.iter().find(|lab| {
+        let lab = lightcone_labs::LABS.iter().find(|lab| {
             let mut session = first_session_of_lab(lab.spec());
             kinds(&mut session).len() > 2
         });
@@ -373,8 +374,8 @@ mod tests {
         assert_eq!(session.detail_level.hidden_kinds, [kind]);
     }
 
-    fn first_session_of_lab(spec: &'static lightcone_core::spec::LabSpec) -> Session {
+    fn first_session_of_lab(spec: &'static lightcone_spec::LabSpec) -> Session {
         let json = spec.scenarios[0].json();
-        Session::new(labs::parse(&json).expect("a scenario"))
+        Session::new(BUILT_IN, labs::parse(&json).expect("a scenario"))
     }
 }

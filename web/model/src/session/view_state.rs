@@ -1,13 +1,13 @@
 //! What the diagram shows: its orientation, lanes, search, cut and explanation, and how it follows the cursor.
 
 use super::{RecordIdsCacheKey, Session, WINDOW_SPAN_MIN};
-use lightcone_core::diagram::search::{Query, Search};
-use lightcone_core::diagram::violation_summary;
-use lightcone_core::diagram::{Axis, CutLine, DiagramView, IdleGap, Orientation, is_dense};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::causality::{self, Cut, receive_or_drop_record};
-use lightcone_core::trace::explanation::{Explanation, Question};
-use lightcone_core::trace::{MessageId, NodeId, RecordId, RecordKind};
+use lightcone_diagram::search::{Query, Search};
+use lightcone_diagram::violation_summary;
+use lightcone_diagram::{Axis, CutLine, DiagramView, IdleGap, Orientation, is_dense};
+use lightcone_spec::ClockLabels;
+use lightcone_trace::causality::{self, Cut, receive_or_drop_record};
+use lightcone_trace::explanation::{Explanation, Question};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::cell::RefCell;
 
 /// Records searched between deadline checks.
@@ -295,7 +295,7 @@ pub(super) fn move_cut_to_new_axis(s: &mut Session, old_axis: Axis) {
 }
 
 pub fn message_label(s: &Session, id: MessageId) -> String {
-    lightcone_core::diagram::tooltips::describe_message(&s.run, id)
+    lightcone_diagram::tooltips::describe_message(&s.run, id)
 }
 
 /// Says whether the cut is consistent.
@@ -698,12 +698,13 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::default_scenario;
-    use lightcone_core::labs;
-    use lightcone_core::labs::LABS;
+    use crate::session::default_session;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_labs::LABS;
 
     fn finished_session() -> Session {
-        let mut session = Session::new(default_scenario());
+        let mut session = default_session();
         let end_us = session.end_us();
         session.seek_time(end_us);
         session
@@ -759,7 +760,7 @@ mod tests {
     fn selecting_an_explained_event_brings_its_arrows_into_view() {
         let mut explained = 0;
         for lab in LABS {
-            let mut s = Session::new(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            let mut s = Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
             s.seek_event(80);
             let Some(explanation) = (0..s.run.position()).find_map(|id| s.run.explain(id)) else { continue };
             s.viewport.window = (-2_000.0, -1_000.0);

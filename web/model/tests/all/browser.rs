@@ -4,6 +4,8 @@ use crate::network::Network;
 use lightcone_core::base::decode::decode;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
+use lightcone_core::labs::BUILT_IN;
+use lightcone_core::scenario::Labs;
 use lightcone_model::jobs::{Job, JobRunner, WorkerMessage};
 use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::memory_trace::FileId;
@@ -234,6 +236,10 @@ impl Storage for Browser {
 }
 
 impl Platform for Browser {
+    fn labs(&self) -> Labs {
+        BUILT_IN
+    }
+
     fn send(&self, message: Message) {
         self.messages.borrow_mut().push_back(message);
     }
@@ -411,7 +417,7 @@ impl Platform for Browser {
         if !self.device.borrow().has_workers {
             return None;
         }
-        let runner = JobRunner::from_json(&job.to_json()).into();
+        let runner = JobRunner::from_json(BUILT_IN, &job.to_json()).into();
         let job = Rc::new(RunningJob { runner, is_paused: Cell::new(false), on_report });
         self.jobs.borrow_mut().push(Rc::downgrade(&job));
         Some(Box::new(WorkerHandle(job)))

@@ -17,6 +17,7 @@ mod event_selection;
 mod exploring;
 mod exporting;
 mod file_formats;
+mod generated;
 mod guides;
 mod imported_screen;
 mod importing;

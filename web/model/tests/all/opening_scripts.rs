@@ -1,6 +1,7 @@
 //! Scripts in files, on the clipboard and in links.
 
 use crate::tab::Tab;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_model::share_link::{Link, percent_encode};
 
 const SCRIPT: &str = "# a -- b ]]> <c> &amp; “d”\nÅsa: a send m\nBo: b recv m\n";
@@ -32,7 +33,7 @@ fn errors_and_notes_are_shown() {
 
 #[test]
 fn a_link_to_a_gallery_script_waits_for_the_interpreter() {
-    assert!(Link::parse("script=lab%20program/paxos").has_program());
-    assert!(!Link::parse("script=lab%20mesi").has_program());
+    assert!(Link::parse(BUILT_IN, "script=lab%20program/paxos").has_program(BUILT_IN));
+    assert!(!Link::parse(BUILT_IN, "script=lab%20mesi").has_program(BUILT_IN));
     assert_eq!(Tab::open("#script=lab%20program/paxos").scenario()["lab"], "program");
 }

@@ -1,4 +1,4 @@
-//! Opens the links, files and stored work that users have from release 0a3abb14. See the fixtures' README.
+//! Opens the links, files and stored work that users have from the releases. See the fixtures' READMEs.
 
 use crate::browser::Browser;
 use crate::tab::Tab;
@@ -20,10 +20,16 @@ use serde_json::{Value, json};
 use std::cell::Ref;
 use std::collections::BTreeMap;
 
-const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/0a3abb14");
+const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures");
+
+/// The release of a fixture, and its file. A name without a folder is from 0a3abb14.
+fn locate(name: &str) -> (&str, &str) {
+    name.split_once('/').unwrap_or(("0a3abb14", name))
+}
 
 fn fixture(name: &str) -> String {
-    std::fs::read_to_string(format!("{FIXTURES}/{name}")).unwrap_or_else(|error| panic!("{name}: {error}"))
+    let (release, file) = locate(name);
+    std::fs::read_to_string(format!("{FIXTURES}/{release}/{file}")).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
 fn parse(json: &str) -> Value {
@@ -36,7 +42,8 @@ fn text(value: &Value) -> &str {
 
 /// What the released page showed for a fixture.
 fn expected(name: &str) -> Value {
-    parse(&fixture("expected.json"))[name].take()
+    let (release, file) = locate(name);
+    parse(&fixture(&format!("{release}/expected.json")))[file].take()
 }
 
 fn fill_storage(browser: &Browser, area: StorageArea, stored: &Value) {
@@ -116,6 +123,9 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
     }
     if let Some(builtin) = expected.get("builtin") {
         assert_eq!(tab.session().builtin_id(), builtin.as_str(), "{name}");
+    }
+    if let Some(script) = expected.get("script") {
+        assert_eq!(tab.session().script_text(), text(script), "{name}");
     }
     let view = BTreeMap::from_iter(tab.session().view_settings());
     for (key, value) in expected["view"].as_object().into_iter().flatten() {
@@ -411,4 +421,33 @@ fn an_answer_on_an_earlier_edition_of_a_gallery_program_opens_as_solved() {
         let solution = solutions[0].as_ref().expect("the answer counts");
         assert_eq!(player.lab_at_step(0) == Some(solution.scenario.lab), is_old);
     }
+}
+
+#[test]
+fn scripts_and_their_links_give_the_same_runs() {
+    let scripts =
+        ["arrows", "caches", "compact", "held", "lock", "rows", "timed"].map(|name| format!("{name}.lightcone"));
+    let others = ["held.link", "lock.link", "typed.link", "lock.lightcone.json", "rows.embed.html"].map(String::from);
+    for name in scripts.into_iter().chain(others) {
+        open_same_run(&format!("ecc4414b/{name}"));
+    }
+}
+
+#[test]
+fn a_script_with_an_error_is_kept_beside_its_run() {
+    let name = "ecc4414b/draft.storage.json";
+    let view = lightcone_model::controllers::script::view(&open_same_run(name).page).expect("the panel is open");
+    assert_eq!(view.text, expected(name)["draft"]);
+    assert_eq!(view.error.map(|error| error.line), Some(3));
+}
+
+#[test]
+fn all_recent_runs_open() {
+    let name = "ecc4414b/recent.storage.json";
+    let visits = recent_runs(&restarted_browser(name)).into_iter().map(|run| {
+        let mut tab = Tab::open_in(restarted_browser(name), &format!("#{}", run.fragment));
+        finish_loading(&mut tab);
+        json!({"title": run.title, "hash": hash_at_end(&mut tab)})
+    });
+    assert_eq!(visits.collect::<Value>(), expected(name));
 }

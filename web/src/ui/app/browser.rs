@@ -7,6 +7,8 @@ use crate::ui::presentation::{self, TextFit};
 use gloo_timers::callback::Timeout;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
+use lightcone_core::labs::BUILT_IN;
+use lightcone_core::scenario::Labs;
 use lightcone_model::jobs::{Job, WorkerMessage};
 use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::memory_trace::FileId;
@@ -120,6 +122,10 @@ fn download_scene_as_pdf(scene: Scene, theme: Theme, title: String, name: String
 }
 
 impl Platform for Browser {
+    fn labs(&self) -> Labs {
+        BUILT_IN
+    }
+
     fn send(&self, message: Message) {
         self.on_message.emit(message);
     }

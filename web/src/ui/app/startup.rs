@@ -3,6 +3,7 @@
 use super::App;
 use super::browser::Browser;
 use crate::platform;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_model::parts::{self, Part};
 use lightcone_model::share_link::Link;
 use yew::Callback;
@@ -10,7 +11,7 @@ use yew::Callback;
 pub(crate) async fn start() {
     loop {
         let fragment = platform::url_fragment();
-        if !download_parts(&Link::parse(&fragment)).await {
+        if !download_parts(&Link::parse(BUILT_IN, &fragment)).await {
             return platform::report_failed_start("a part could not be downloaded");
         }
         // The cards of the start screen work while the app is loading.
@@ -25,7 +26,8 @@ pub(crate) async fn start() {
 /// Returns whether the app can start.
 async fn download_parts(link: &Link) -> bool {
     let browser = Browser::new(Callback::noop());
-    let may_be_recorded = cfg!(feature = "split") && link.has_program() && parts::starts_with_plain_run(&browser);
+    let may_be_recorded =
+        cfg!(feature = "split") && link.has_program(BUILT_IN) && parts::starts_with_plain_run(&browser);
     if may_be_recorded && platform::load_recording(&link.target).await {
         return platform::load_part(Part::PROGRAM).await;
     }

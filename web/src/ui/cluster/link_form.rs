@@ -1,13 +1,14 @@
 //! The settings form for one direction of a link.
 
 use crate::ui::controls::{event_value, input_value, is_checked, select_option};
-use lightcone_core::base::json::{JsonObject, JsonValue, millis_text, probability_text, quote};
+use lightcone_core::base::json::{JsonObject, JsonValue, millis_text, quote};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::spec::Delay;
 use lightcone_core::trace::frame::{LinkFrame, NetworkFrame};
 use lightcone_figures::cluster::{format_delay, parse_delay};
 use lightcone_model::Model;
 use lightcone_model::command::Command;
+use lightcone_model::faults::percent_to_json;
 use yew::prelude::*;
 
 /// The delays used when the fields are empty.
@@ -37,17 +38,6 @@ struct LinkFormValues {
 
 fn format_percent(ppm: Option<u32>) -> String {
     ppm.map(|ppm| format_number(ppm as f32 / 10_000.0)).unwrap_or_default()
-}
-
-/// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to reject.
-fn percent_to_json(text: &str) -> String {
-    let text = &*text.trim().replace(',', ".");
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
-    let ppm = (digits(whole) && digits(fraction) && fraction.len() <= 4 && whole.len() <= 4 && !text.is_empty())
-        .then(|| format!("{whole}{fraction:0<4}").parse::<u32>().ok())
-        .flatten();
-    ppm.map_or_else(|| quote(text), probability_text)
 }
 
 /// Converts input to JSON, accepting a decimal comma. Empty input gives `default`.
@@ -261,20 +251,5 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
                 <button type="button" onclick={reset} disabled={!differs} title={reset_title}>{ "Reset link" }</button>
             </div>
         </form>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn percentages_become_fractions_without_rounding() {
-        for (text, json) in [("25", "0.25"), ("0.5", "0.005"), ("100", "1"), ("0.0001", "0.000001")] {
-            assert_eq!(percent_to_json(text), json);
-        }
-        for text in ["", "x", "1.23456", "-1", "1e2"] {
-            assert_eq!(percent_to_json(text), quote(text), "the reader refuses it");
-        }
     }
 }

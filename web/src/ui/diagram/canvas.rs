@@ -3,15 +3,12 @@
 //! A large component: the meaning of a press depends on all other pointers and keys. The neighbouring files implement
 //! the gestures.
 
-mod flick;
-
 use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
 use super::wheel::{capture_wheel, wheel_command};
 use super::{SceneRef, drag_request, lane_reorder};
 use crate::ui::controls::select_command;
 use crate::ui::script::HeldMessages;
-use flick::PointerVelocity;
 use gloo_timers::callback::Timeout;
 use lightcone_core::base::format::pluralize;
 use lightcone_core::diagram::Orientation;
@@ -20,6 +17,7 @@ use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand};
 use lightcone_model::cut_placement::{move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through};
+use lightcone_model::gestures::flick::PointerVelocity;
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
 use lightcone_model::view_state::ViewCommand;

@@ -1,120 +1,14 @@
-//! Draws an arrow between lanes to make a request. It starts anywhere on a lane, or on a ring at the cursor.
+//! Previews the arrow that the user is drawing.
 
-use super::retime::{fraction_to_px, px_to_us};
+pub(super) use lightcone_model::gestures::drag_request::*;
+
 use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::Axis;
-use lightcone_core::diagram::scene::{Point, Scene};
+use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
-use lightcone_model::command::{Command, DrawnArrow};
 use lightcone_model::requests;
 use lightcone_model::session::Session;
 use yew::prelude::*;
-
-/// Hit distance of a lane, in pixels.
-const LANE_HIT_DISTANCE_PX: f32 = 9.0;
-/// A start within this many pixels snaps to the cursor.
-const CURSOR_SNAP_PX: f32 = 16.0;
-/// Maximum diameter of a ring, in pixels.
-const RING_DIAMETER_MAX_PX: f32 = 26.0;
-/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this far along them, in
-/// pixels.
-const MOUSE_THRESHOLDS_PX: (f32, f32) = (4.0, 64.0);
-/// The same for a finger, which swipes less straight.
-const TOUCH_THRESHOLDS_PX: (f32, f32) = (10.0, 30.0);
-
-/// What a drag from a lane means.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum DragKind {
-    Message,
-    Pan,
-}
-
-/// An arrow being drawn.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct ArrowDrag {
-    pub from: NodeId,
-    /// The start time; `None` at the cursor.
-    start_us: Option<f64>,
-    start: Point,
-    /// Where the pointer went down along the axis; `start` may have snapped to the cursor.
-    pressed_px: f32,
-    /// The pointer's position.
-    pub pointer: Point,
-}
-
-/// The lane on which a press is close enough to begin a line.
-pub(super) fn start_lane_at(scene: &Scene, at: Point) -> Option<NodeId> {
-    let node = scene.nearest_lane(at).filter(|_| scene.plot.is_some_and(|plot| plot.contains(at)))?;
-    ((scene.lanes[usize::from(node)] - scene.along(at).1).abs() <= LANE_HIT_DISTANCE_PX).then_some(node)
-}
-
-/// What a drag from a lane means; `None` while it is too short to tell.
-pub(super) fn classify_drag(
-    s: &Session,
-    scene: &Scene,
-    (start, at): (Point, Point),
-    pointer_type: &str,
-) -> Option<DragKind> {
-    let (a, b) = (scene.along(start), scene.along(at));
-    let limits = if pointer_type == "touch" { TOUCH_THRESHOLDS_PX } else { MOUSE_THRESHOLDS_PX };
-    let (across, along) = ((b.1 - a.1).abs() / limits.0, (b.0 - a.0).abs() / limits.1);
-    if ring_at(s, scene, start).is_some() || across >= along.max(1.0) {
-        Some(DragKind::Message)
-    } else {
-        (along >= 1.0).then_some(DragKind::Pan)
-    }
-}
-
-pub(super) fn begin_arrow(s: &Session, scene: &Scene, from: NodeId, start: Point, at: Point) -> ArrowDrag {
-    let along = scene.along(start).0;
-    let is_past = along < fraction_to_px(scene.plot_span(), s.cursor_fraction()) - CURSOR_SNAP_PX;
-    let past = is_past.then(|| px_to_us(s, scene.plot_span(), along).clamp(0.0, s.view_us()));
-    let along = if past.is_some() { along } else { cursor_px(s, scene).unwrap_or(along) };
-    ArrowDrag {
-        from,
-        start_us: past,
-        pressed_px: scene.along(start).0,
-        start: scene.along((along, scene.lanes[usize::from(from)])),
-        pointer: at,
-    }
-}
-
-/// The cursor's position in pixels, if it is visible.
-fn cursor_px(s: &Session, scene: &Scene) -> Option<f32> {
-    let (first, length) = scene.plot_span();
-    let at = fraction_to_px((first, length), s.cursor_fraction());
-    (first..=first + length).contains(&at).then_some(at)
-}
-
-/// The lane under the arrow's end, unless it is the sender's.
-fn target_lane(scene: &Scene, drag: &ArrowDrag) -> Option<NodeId> {
-    scene.lane_at(drag.pointer).filter(|to| *to != drag.from)
-}
-
-/// When a slanted line's message arrives, in microseconds. A line straight across leaves that to the network.
-fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
-    let (extent, end) = (scene.plot_span(), scene.along(drag.pointer).0);
-    if s.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
-        return None;
-    }
-    // After the last event, an unfitted story axis would turn a few pixels into seconds: continue it evenly instead.
-    let known_us = s.view_us().max(s.run().trace().last_us() as f64);
-    let known_px = fraction_to_px(extent, s.fraction_of_time(known_us).max(s.cursor_fraction()));
-    let us_per_px = (s.window().1 - s.window().0) / f64::from(extent.1);
-    let us = if end <= known_px || s.has_fitted_axis() {
-        px_to_us(s, extent, end)
-    } else {
-        known_us + f64::from(end - known_px) * us_per_px
-    };
-    (us >= drag.start_us.unwrap_or(s.view_us()) + 1.0).then_some(us as u64)
-}
-
-/// The command for a released arrow.
-pub(super) fn drop_command(s: &Session, scene: &Scene, drag: &ArrowDrag, client: (i32, i32)) -> Option<Command> {
-    let arrow = DrawnArrow { from: drag.from, to: target_lane(scene, drag)?, arrives_us: arrival_us(s, scene, drag) };
-    Some(Command::RequestFromArrow { arrow, at_us: drag.start_us, menu_position: client })
-}
 
 /// The arrow with a label that previews its effect.
 pub(super) fn render_arrow_preview(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Html {
@@ -142,75 +36,5 @@ pub(super) fn render_arrow_preview(s: &Session, scene: &Scene, drag: &ArrowDrag)
             <circle class="handle" cx={format_number(end.0)} cy={format_number(end.1)} r="6" />
             <@{"text"} x={format_number(x)} y={format_number(end.1 - 10.0)} text-anchor={anchor}>{ caption }</@>
         </>
-    }
-}
-
-/// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with a cut.
-pub(super) fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
-    if s.is_playing() || s.is_drawing() || s.view_state().cut.is_some() || scene.lanes.len() < 2 {
-        return Vec::new();
-    }
-    let Some(now) = cursor_px(s, scene) else { return Vec::new() };
-    let open = |(node, _): &(usize, &f32)| !s.view_state().collapsed.contains(&(*node as NodeId));
-    let diameter = |lane: f32| {
-        scene
-            .lanes
-            .iter()
-            .map(|other| (other - lane).abs())
-            .filter(|gap| *gap > 0.5)
-            .fold(RING_DIAMETER_MAX_PX, f32::min)
-    };
-    scene.lanes.iter().enumerate().filter(open).map(|(_, lane)| (scene.along((now, *lane)), diameter(*lane))).collect()
-}
-
-/// The process whose ring is at a point.
-pub(super) fn ring_at(s: &Session, scene: &Scene, at: Point) -> Option<NodeId> {
-    let is_at = |(ring, size): &(Point, f32)| (ring.0 - at.0).hypot(ring.1 - at.1) <= size / 2.0;
-    cursor_rings(s, scene).iter().find(|ring| is_at(ring)).and_then(|(ring, _)| scene.nearest_lane(*ring))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use lightcone_core::diagram::lay_out;
-    use lightcone_model::session::default_scenario;
-
-    #[test]
-    fn a_line_begins_at_the_cursor_or_in_the_past_and_never_in_the_future() {
-        let mut s = Session::new(default_scenario());
-        s.pause();
-        s.seek_time(60_000.0);
-        let scene = lay_out(s.run(), s.index(), &s.diagram_view(800.0, 400.0), s.frame());
-        let rings: Vec<Point> = cursor_rings(&s, &scene).into_iter().map(|(at, _)| at).collect();
-        assert_eq!(rings.len(), 3);
-        assert_eq!(
-            rings.iter().map(|ring| ring_at(&s, &scene, *ring)).collect::<Vec<_>>(),
-            [Some(0), Some(1), Some(2)]
-        );
-        assert_eq!(ring_at(&s, &scene, (rings[0].0 - 30.0, rings[0].1)), None);
-        let at_now = begin_arrow(&s, &scene, 0, rings[0], rings[1]);
-        assert_eq!((at_now.start_us, at_now.from), (None, 0));
-        let behind = (rings[0].0 + 90.0, rings[0].1);
-        assert_eq!(begin_arrow(&s, &scene, 0, behind, rings[1]).start_us, None);
-        let before = (rings[0].0 - 60.0, rings[0].1);
-        let drag = begin_arrow(&s, &scene, 0, before, (before.0, rings[1].1));
-        assert!(drag.start_us.is_some_and(|us| us > 0.0 && us < 60_000.0), "{drag:?}");
-        assert!(matches!(
-            drop_command(&s, &scene, &drag, (0, 0)),
-            Some(Command::RequestFromArrow {
-                arrow: DrawnArrow { from: 0, to: 1, arrives_us: None },
-                at_us: Some(_),
-                ..
-            })
-        ));
-        assert_eq!(drop_command(&s, &scene, &ArrowDrag { pointer: before, ..drag }, (0, 0)), None);
-        assert_eq!(start_lane_at(&scene, before), Some(0));
-        assert_eq!(start_lane_at(&scene, (before.0, before.1 + 14.0)), None);
-        let dragged = |start: Point, dx, dy| classify_drag(&s, &scene, (start, (start.0 + dx, start.1 + dy)), "mouse");
-        assert_eq!(
-            [dragged(before, 0.0, 20.0), dragged(before, 50.0, -5.0), dragged(rings[0], 90.0, 1.0)],
-            [Some(DragKind::Message); 3]
-        );
-        assert_eq!([dragged(before, 20.0, 1.0), dragged(before, -90.0, 3.0)], [None, Some(DragKind::Pan)]);
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
 use lightcone_core::base::json::{JsonValue, millis_text, quote};
+use lightcone_core::labs::BUILT_IN;
 use lightcone_core::spec::{Param, ParamType, Value};
 use lightcone_model::branches::compare_settings;
 use yew::prelude::*;
@@ -55,7 +56,7 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
             let onchange = props.on_change.reform(|e: Event| quote(&event_value(&e)));
             html! {
                 <select aria-label={p.label()} {onchange}>
-                    { for options.iter().map(|w| select_option(*w, w == word, compare_settings::value_name(p, w))) }
+                    { for options.iter().map(|w| select_option(*w, w == word, compare_settings::value_name(BUILT_IN, p, w))) }
                 </select>
             }
         }
@@ -75,7 +76,7 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
                 <div class="row" title={p.says}>
                     <span>{ p.label() }</span>
                     <details class="as-json">
-                        <summary>{ compare_settings::format_value(p, &props.value) }{ " " }<span class="link">{ "Edit as JSON" }</span></summary>
+                        <summary>{ compare_settings::format_value(BUILT_IN, p, &props.value) }{ " " }<span class="link">{ "Edit as JSON" }</span></summary>
                         <TextInput name={p.label()} value={payload.json().to_string()} on_commit={on_change} />
                         <p class="says">{ p.says }</p>
                     </details>

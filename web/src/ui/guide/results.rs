@@ -2,6 +2,7 @@
 
 use crate::ui::controls::input_value;
 use lightcone_core::base::format::pluralize;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::GuideTask;
 use lightcone_guides::submission::Submission;
 use lightcone_model::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
@@ -30,7 +31,7 @@ pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCo
                 <h3>{ "Read again" }</h3>
                 <ul aria-label="Read again">{ for to_review.iter().map(retry) }</ul>
             }
-            if let Some(lab) = next_lab(player) {
+            if let Some(lab) = next_lab(BUILT_IN, player) {
                 <button class="primary" onclick={on_command.reform(move |_| GuideCommand::Start(lab.id))}>{ format!("Next lab: {}", lab.title) }</button>
             } else {
                 <button class="primary" onclick={on_command.reform(|_| GuideCommand::Tour)}>{ "Review all labs in the tour" }</button>

@@ -3,6 +3,7 @@
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_core::diagram::theme::Theme;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_model::thumbnail::lay_out_first_scenario;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
@@ -40,7 +41,7 @@ pub(crate) fn Thumbnail(props: &Props) -> Html {
 fn draw_first_scenario(lab: &str, canvas: &HtmlCanvasElement, theme: Theme) -> Option<u32> {
     let is_laid_out = canvas.client_width() > 0 && canvas.client_height() > 0;
     let (width, height) = if is_laid_out { (canvas.client_width(), canvas.client_height()) } else { FALLBACK_SIZE_PX };
-    let (scene, message_count) = lay_out_first_scenario(lab, width, height)?;
+    let (scene, message_count) = lay_out_first_scenario(BUILT_IN, lab, width, height)?;
     let (context, scale) = platform::size_canvas(canvas, width.into(), height.into())?;
     platform::paint(&context, &scene, theme, scale);
     Some(message_count)

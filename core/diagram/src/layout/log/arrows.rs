@@ -6,7 +6,7 @@ use crate::legend::{DiagramNote, LegendSymbol};
 use crate::painter::{ArrowEnd, ArrowLine, LABEL_FONT, MARK_RADIUS, truncate_to_width};
 use crate::scene::{ArrowHitbox, Point, Scene};
 use crate::theme::ColourRole;
-use lightcone_log_import::{ClockKind, Execution};
+use lightcone_execution::{ClockKind, Execution};
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::{Hue, Stroke};
 use std::collections::BTreeMap;

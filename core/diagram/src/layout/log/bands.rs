@@ -4,7 +4,7 @@ use super::{LogGeometry, ScreenGeometry};
 use crate::label_placer::FORBIDDEN;
 use crate::painter::{BandSpan, Painter, SMALL_FONT, TextStyle};
 use crate::theme::ColourRole;
-use lightcone_log_import::{Band, BandTone};
+use lightcone_execution::{Band, BandTone};
 use lightcone_trace::hints::{BandHint, Hue};
 use std::sync::Arc;
 

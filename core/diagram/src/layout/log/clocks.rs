@@ -3,7 +3,7 @@
 use super::LogGeometry;
 use crate::content::{Clock, mark_changes};
 use lightcone_base::format::{capitalised, pluralize};
-use lightcone_log_import::{ClockKind, Execution};
+use lightcone_execution::{ClockKind, Execution};
 use lightcone_spec::ClockLabels;
 use std::collections::BTreeMap;
 

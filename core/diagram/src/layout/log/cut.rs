@@ -4,7 +4,7 @@ use super::super::super::scene::{Point, Scene, Shape};
 use super::super::super::theme::ColourRole;
 use super::{LogGeometry, ScreenGeometry};
 use crate::painter::Painter;
-use lightcone_log_import::Execution;
+use lightcone_execution::Execution;
 
 /// Radius of a handle, and its distance from the nearest mark.
 const HANDLE_RADIUS_PX: f32 = 6.5;

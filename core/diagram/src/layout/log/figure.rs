@@ -8,7 +8,7 @@ use crate::FigurePreset;
 use crate::layout::sheet::{self, ImportedFigure, Sheet};
 use crate::layout::{LANE_SPACING_MAX, RIGHT_MARGIN, RULER_HEIGHT};
 use lightcone_base::format::with_thousands;
-use lightcone_log_import::Execution;
+use lightcone_execution::Execution;
 use lightcone_spec::ClockLabels;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;

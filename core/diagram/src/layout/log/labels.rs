@@ -8,7 +8,7 @@ use crate::font::text_width;
 use crate::painter::{Painter, SMALL_FONT, TextStyle, fitting_prefix, truncate_to_width};
 use crate::scene::Rect;
 use crate::theme::ColourRole;
-use lightcone_log_import::Execution;
+use lightcone_execution::Execution;
 use lightcone_trace::RecordKind;
 
 const LINE_PX: f32 = 14.5;

@@ -6,7 +6,7 @@ use crate::layout::{CONCURRENT_ALPHA, RIGHT_MARGIN, RULER_HEIGHT};
 use crate::painter::{NameColumn, Painter, SMALL_FONT, truncate_to_width};
 use crate::scene::{GapHitbox, Point, Rect, Shape};
 use crate::theme::ColourRole;
-use lightcone_log_import::{Band, ClockKind, EventOrder, Execution};
+use lightcone_execution::{Band, ClockKind, EventOrder, Execution};
 use lightcone_trace::hints::Hue;
 use std::ops::RangeInclusive;
 

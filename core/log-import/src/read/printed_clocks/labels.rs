@@ -1,8 +1,9 @@
 //! Finds the vector clocks in free text, and reads from the words around each whose clock it is.
 
 use crate::clock::{ParsedClock, find_clocks};
-use crate::clockless::{CLOCK_WORDS, Words, letter_runs};
+use crate::clockless::{CLOCK_WORDS, letter_runs};
 use crate::corrections::ValueRule;
+use lightcone_execution::text::Words;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -2,11 +2,11 @@
 
 use super::span::{Nanos, Span};
 use super::{jaeger, otlp, zipkin};
-use crate::execution::Warning;
 use crate::field_names::{JsonFields, has_json_events};
 use crate::read::json::value_text;
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::format::shorten;
+use lightcone_execution::Warning;
 use serde_json::value::RawValue;
 
 /// Bytes at the start of a file in which the keys of a span must appear.

@@ -3,9 +3,9 @@
 use crate::export::{PNG_SIDE_MAX_PX, text_notice};
 use crate::page::{Message, Page};
 use crate::platform::{Callback, PngImage};
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::ExportFormat;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::ExportFormat;
 
 /// Downloads a PNG, or reports that it is too large.
 pub(crate) fn save_png(page: &Page, scene: &Scene, theme: Theme, scale: f64, name: String) {

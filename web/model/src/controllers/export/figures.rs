@@ -5,11 +5,11 @@ use super::{copy_png, file_stem, save_pdf, save_png};
 use crate::export::{Destination, ExportOptions, ViewChoice, lay_out_deck, lay_out_view};
 use crate::page::{Message, Page};
 use crate::platform::DeckFile;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::svg::write_plain;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::ExportFormat;
-use lightcone_core::export::picture::{tex, typst};
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::ExportFormat;
+use lightcone_export::picture::{tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
 

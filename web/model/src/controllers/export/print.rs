@@ -2,7 +2,7 @@
 
 use crate::export::{ExportOptions, ExportRange, caption_link, lay_out_picture};
 use crate::session::Session;
-use lightcone_core::export::ExportFormat;
+use lightcone_export::ExportFormat;
 use lightcone_split::split_point;
 
 /// An HTML figure of the run's highlights, or of the visible part if the user has scrolled or zoomed to it.

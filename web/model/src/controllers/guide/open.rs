@@ -7,10 +7,11 @@ use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, SharedG
 use crate::page::{Message, Page};
 use crate::share_link::{WRITTEN_CHARS_MAX, percent_encode, truncate_for_error};
 use crate::storage::{Storage, StorageArea};
-use lightcone_core::base::decode::decode;
-use lightcone_core::base::format::{pluralize, shorten};
+use lightcone_base::decode::decode;
+use lightcone_base::format::{pluralize, shorten};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::{Guide, GuideError, check_guide, link_packing};
+use lightcone_scenario::Labs;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -87,23 +88,30 @@ fn fetch_text(page: &Page, path: &str, on_loaded: impl FnOnce(Result<String, Str
 }
 
 /// Reads a guide, or an answer and the assignment in it.
-fn parse_guide_or_answer(source: Option<&GuideSource>, text: &str) -> Result<(Guide, Option<AnswerFile>), String> {
+fn parse_guide_or_answer(
+    labs: Labs,
+    source: Option<&GuideSource>,
+    text: &str,
+) -> Result<(Guide, Option<AnswerFile>), String> {
     let answer = Submission::is_answer_file(text).then(|| AnswerFile::parse(text)).transpose();
     let answer = answer.map_err(|e| format!("The answer cannot be opened. {e}"))?;
     let markdown = answer.as_ref().map_or(text, |answer| &answer.handout);
     // The build has rehearsed the built-in guides.
-    let guide =
-        if matches!(source, Some(GuideSource::Builtin(_))) { Guide::parse(markdown) } else { check_guide(markdown) };
+    let guide = if matches!(source, Some(GuideSource::Builtin(_))) {
+        Guide::parse(labs, markdown)
+    } else {
+        check_guide(labs, markdown)
+    };
     // An author sees what students will, so that no link can give the solutions away.
-    let guide = guide.and_then(|guide| if guide.is_assignment { students_copy(&guide) } else { Ok(guide) });
+    let guide = guide.and_then(|guide| if guide.is_assignment { students_copy(labs, &guide) } else { Ok(guide) });
     Ok((guide.map_err(|errors| format_errors(&errors))?, answer))
 }
 
-fn students_copy(checked: &Guide) -> Result<Guide, Vec<GuideError>> {
-    let copy = Guide::parse(&checked.handout)?;
+fn students_copy(labs: Labs, checked: &Guide) -> Result<Guide, Vec<GuideError>> {
+    let copy = Guide::parse(labs, &checked.handout)?;
     // The check may have chosen an earlier edition of a gallery program.
     let has_same_starts = copy.steps.iter().zip(&checked.steps).all(|(a, b)| a.start == b.start);
-    if has_same_starts { Ok(copy) } else { check_guide(&checked.handout) }
+    if has_same_starts { Ok(copy) } else { check_guide(labs, &checked.handout) }
 }
 
 fn format_errors(errors: &[GuideError]) -> String {
@@ -125,7 +133,7 @@ pub(super) fn open_guide_text(
     restored: bool,
 ) -> Result<(), String> {
     page.guide.is_loading = false;
-    let (guide, answer) = match parse_guide_or_answer(source.as_ref(), text) {
+    let (guide, answer) = match parse_guide_or_answer(page.labs(), source.as_ref(), text) {
         Ok(parsed) => parsed,
         Err(errors) => {
             page.notices.error(errors);

@@ -5,9 +5,9 @@ use crate::controllers::program;
 use crate::page::{PROGRAM_COMMAND_BUDGET_MS, Page};
 use crate::program::ProgramCommand;
 use crate::screen::Sheet;
-use lightcone_core::grading::TestReport;
-use lightcone_core::protocol::Lab;
-use lightcone_core::spec::Program;
+use lightcone_grading::TestReport;
+use lightcone_protocol::Lab;
+use lightcone_spec::Program;
 use lightcone_split::split_point;
 
 /// Keeps the results of one task's tests from being shown beside another task. `lab` is about to open.

@@ -6,8 +6,8 @@ use crate::history_check::HistoryCommand;
 use crate::log_viewer::to_sentence;
 use crate::memory_trace::FileId;
 use crate::platform::Platform;
-use lightcone_core::base::decode::strip_ansi_escapes;
-use lightcone_core::log_import::{LogFormat, MaelstromTest};
+use lightcone_base::decode::strip_ansi_escapes;
+use lightcone_log_import::{LogFormat, MaelstromTest};
 use lightcone_split::split_point;
 use std::rc::Rc;
 

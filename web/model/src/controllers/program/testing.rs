@@ -6,11 +6,11 @@ use crate::jobs::{Job, TestJob, WorkerMessage};
 use crate::log_viewer::to_sentence;
 use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
 use crate::session::Session;
-use lightcone_core::grading::{TestReport, TestStatus};
-use lightcone_core::labs::{self, program::test_cases};
-use lightcone_core::protocol::Lab;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::Program;
+use lightcone_grading::{TestReport, TestStatus};
+use lightcone_program::test_cases;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
+use lightcone_spec::Program;
 use std::rc::Rc;
 
 /// The tests of one version of a program.
@@ -88,19 +88,20 @@ pub(crate) fn on_tests_message(page: &mut Page, message: WorkerMessage) {
 
 /// Opens a failing run with the code that is in the editor now, so that it also shows whether a change has helped.
 pub(super) fn open_failure(page: &mut Page, index: usize) {
+    let labs = page.labs();
     let Some(run) = page.program.tests.as_mut().map(Rc::make_mut) else { return };
     let Some(TestStatus::Failed { run: Some(failing), .. }) = run.report.tests.get(index).map(|test| &test.status)
     else {
         return;
     };
-    let scenario = labs::parse(&failing.scenario);
+    let scenario = labs.parse(&failing.scenario);
     run.opened = Some(index);
     let scenario: Scenario = match scenario {
         Ok(scenario) if page.store.read().program() == Some(run.program) => scenario,
         Ok(scenario) => scenario.with_lab(page.store.read().lab()),
         Err(error) => return page.notices.error(error.to_string()),
     };
-    let mut session = Session::new(scenario);
+    let mut session = Session::new(labs, scenario);
     session.go_to_violation(false);
     if let Some(violation) = session.run().violations().into_iter().next() {
         session.present_violation(violation.id);

@@ -4,10 +4,10 @@ use super::testing::has_hidden_tests;
 use super::{apply_program_source, close_tests, current_rejected_edit, open_program, rebuild_with_program};
 use crate::page::Page;
 use crate::screen::Sheet;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::grading::list_tests;
-use lightcone_core::labs::program::{PYTHON, error_in_tests};
-use lightcone_core::spec::ProgramError;
+use lightcone_base::format::pluralize;
+use lightcone_grading::list_tests;
+use lightcone_program::{PYTHON, error_in_tests};
+use lightcone_spec::ProgramError;
 
 /// Opens a program, a tests file, or one of each.
 pub(super) fn open_files(page: &mut Page, texts: Vec<String>) {

@@ -1,18 +1,19 @@
 //! Guides played without a browser.
 
 use super::*;
-use lightcone_core::labs;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
 
 fn players() -> Vec<(GuidePlayer, Session)> {
     let files = lightcone_guides::guide_files().expect("the guides are there");
     let player = |(id, path): (String, std::path::PathBuf)| {
-        let guide = lightcone_guides::build_guide(&path).expect("a guide");
+        let guide = lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide");
         let name = crate::guide::find_name(&id).expect("a guide");
         let results = GuideResults::parse(&guide, "");
         let player = GuidePlayer::new(GuideSource::Builtin(name), guide, results);
         let lab = player.lab_at_step(0).expect("a lab");
         let first = labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
-        (player, Session::new(first))
+        (player, Session::new(BUILT_IN, first))
     };
     files.into_iter().map(player).collect()
 }
@@ -152,10 +153,10 @@ fn playing_stops_where_the_guide_wants_it() {
 fn a_guide_in_the_first_released_form_plays() {
     let text =
         "---\ntitle: T\n---\n## A\n```do\nload sleeper\nring state file \"write 1 of c1\"\npoint act faults\n```\n";
-    let guide = lightcone_guides::check_guide(text).expect("a guide");
+    let guide = lightcone_guides::check_guide(BUILT_IN, text).expect("a guide");
     let results = GuideResults::parse(&guide, "");
     let mut player = GuidePlayer::new(GuideSource::from_text(text), guide, results);
-    let mut s = Session::new(crate::session::default_scenario());
+    let mut s = crate::session::default_session();
     player.go_to_step(&mut s, 0, false).expect("the guide has this step");
     assert!(s.highlighted_events().iter().map(|id| s.run().label(*id)).eq(["rejected: write 1 by c1"]));
 }

@@ -3,12 +3,13 @@
 use crate::command::SessionCommand;
 use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, PlaybackTarget};
 use crate::session::Session;
-use lightcone_core::base::random::{Purpose, in_range, random_u64};
-use lightcone_core::diagram::Axis;
-use lightcone_core::labs::{self, LABS};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::Action;
+use lightcone_base::random::{Purpose, in_range, random_u64};
+use lightcone_diagram::Axis;
 use lightcone_guides::Guide;
+use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, LABS};
+use lightcone_spec::ClockLabels;
+use lightcone_trace::Action;
 
 const STEPS: u64 = 1_000;
 
@@ -25,10 +26,10 @@ impl RandomWalker {
     fn new() -> RandomWalker {
         let guide = |(id, path): (String, std::path::PathBuf)| {
             let name = crate::guide::find_name(&id).expect("a guide");
-            (name, lightcone_guides::build_guide(&path).expect("a guide"))
+            (name, lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide"))
         };
         let guides = lightcone_guides::guide_files().expect("the guides are there").into_iter().map(guide).collect();
-        let session = Session::new(crate::session::default_scenario());
+        let session = crate::session::default_session();
         RandomWalker { session, guides, player: None, target: None, random_counter: 0 }
     }
 
@@ -45,7 +46,7 @@ impl RandomWalker {
         let builtin = &spec.scenarios[self.random_index(spec.scenarios.len())];
         let scenario = labs::parse(&builtin.json()).expect("a scenario");
         self.target = None;
-        self.session.replace(Session::new(scenario), "open".into());
+        self.session.replace(Session::new(BUILT_IN, scenario), "open".into());
         self.assert_fresh_session(&format!("{} {}", spec.id, builtin.id));
     }
 
@@ -108,7 +109,7 @@ impl RandomWalker {
         let lab = player.lab_at_step(step).expect("a lab");
         if lab.spec().id != s.lab().spec().id {
             let first = labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
-            s.replace(Session::new(first), String::new());
+            s.replace(Session::new(BUILT_IN, first), String::new());
         }
         self.target = player.go_to_step(s, step, true).expect("the guide has this step");
         assert!(!player.is_other_scenario_open(s) && player.current_step == step);

@@ -1,11 +1,11 @@
 //! "Hold messages": the switch, and the messages that wait for the user.
 
 use crate::session::Session;
-use lightcone_core::engine::MessageInTransit;
-use lightcone_core::script::edit::Insertion;
-use lightcone_core::script::{MessageFate, describe_message, describe_obstacle, message_command};
-use lightcone_core::spec::DELAY_US_MIN;
-use lightcone_core::trace::{Action, ActionTime, MessageChange, MessageId, MessageSelector, NodeId};
+use lightcone_engine::MessageInTransit;
+use lightcone_script::edit::Insertion;
+use lightcone_script::{MessageFate, describe_message, describe_obstacle, message_command};
+use lightcone_spec::DELAY_US_MIN;
+use lightcone_trace::{Action, ActionTime, MessageChange, MessageId, MessageSelector, NodeId};
 
 /// Later messages to a process are listed once earlier ones are gone.
 const LISTED_PER_PROCESS_MAX: usize = 30;

@@ -3,13 +3,14 @@
 use super::*;
 use crate::command::{Command, SessionCommand};
 use crate::faults::{FaultOption, crash_options, partition_options, recovery_options};
-use lightcone_core::labs;
-use lightcone_core::spec::LinkChange;
-use lightcone_core::trace::Action;
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
+use lightcone_spec::LinkChange;
+use lightcone_trace::Action;
 
 fn open(lab: &str, scenario: &str) -> Session {
     let builtin = labs::find(lab).expect("a lab").spec().scenario(scenario).expect("a scenario");
-    let mut session = Session::new(labs::parse(&builtin.json()).expect("a valid scenario"));
+    let mut session = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a valid scenario"));
     session.update_framing();
     session
 }
@@ -109,7 +110,7 @@ fn a_users_own_steps_stay_and_later_actions_add_theirs() {
     perform(&mut session, crash);
     assert_eq!(texts(&session)[..before.len()], before);
     assert!(texts(&session)[before.len()].starts_with("S1 crashes. "));
-    let reopened = Session::new(labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
+    let reopened = Session::new(BUILT_IN, labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
     assert_eq!(texts(&reopened), texts(&session));
     let offered: Vec<String> = recovery_options(&session).into_iter().map(|option| option.label).collect();
     assert_eq!(offered, ["Restart S1"]);
@@ -155,7 +156,7 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
         session.edit_steps(edit).expect("the edit is valid");
     }
     assert!(session.edit_steps(StepEdit::SetText(0, " ".into())).is_err());
-    let mut reopened = Session::new(labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
+    let mut reopened = Session::new(BUILT_IN, labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
     reopened.update_framing();
     let says = |index: usize| original[index].event.step.says.as_str();
     assert_eq!(texts(&reopened), ["S1 asks <b>for</b> votes.", says(1), says(0), says(2)]);

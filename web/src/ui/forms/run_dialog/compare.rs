@@ -6,6 +6,7 @@ use crate::ui::forms::field::SettingInput;
 use lightcone_core::base::format::identifier_to_words;
 use lightcone_core::base::json::{InputError, JsonValue, millis_text, quote};
 use lightcone_core::labs;
+use lightcone_core::labs::BUILT_IN;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{Param, ParamType, Value};
 use lightcone_model::branches::{BranchCommand, CompareTarget, compare_settings};
@@ -105,14 +106,15 @@ fn render_value_rows(scenario: &Scenario, target: &CompareTarget, on_change: Cal
         .and_then(|doc| param.takes.read(&doc, &[], &[]))
         .unwrap_or_else(|_| current_value.clone());
     html! { <>
-        <div class="row"><span>{ "This run" }</span><b>{ compare_settings::format_value(param, &current_value) }</b></div>
+        <div class="row"><span>{ "This run" }</span><b>{ compare_settings::format_value(BUILT_IN, param, &current_value) }</b></div>
         <SettingInput key={*field} {param} {value} {on_change} label="Other run" />
     </> }
 }
 
 fn compare_commands(scenario: &Scenario, target: &CompareTarget) -> Result<Vec<Command>, InputError> {
     if let CompareTarget::Setting(field, json) = target
-        && compare_settings::describe_differences(scenario, &scenario.with_setup_field(field, json)?).is_empty()
+        && compare_settings::describe_differences(BUILT_IN, scenario, &scenario.with_setup_field(field, json)?)
+            .is_empty()
     {
         return Err(InputError::new("other run", "choose a value that differs from this run's"));
     }

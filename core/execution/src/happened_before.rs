@@ -1,0 +1,137 @@
+//! The happened-before relation between a log's events.
+
+use crate::{ClockKind, Execution, LogEvent};
+
+/// Maximum number of events to compare pairwise if the clocks are inconsistent. Takes about a second.
+pub const PAIRS_EVENTS_MAX: usize = 5_000;
+
+/// Counts of event pairs by causal relation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PairCounts {
+    pub happens_before: u64,
+    pub concurrent: u64,
+    /// Pairs that Lamport clocks or inferred messages leave undecided.
+    pub open: u64,
+}
+
+/// The causal relation between two events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relation {
+    /// The first happened before the second.
+    Before,
+    /// The second happened before the first.
+    After,
+    Concurrent,
+    /// Before or concurrent: Lamport clocks cannot tell which.
+    NotAfter,
+    /// After or concurrent.
+    NotBefore,
+    /// The log has no clocks, and no inferred message links them.
+    Unknown,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct LamportStamp {
+    clock: u64,
+    host: u32,
+}
+
+impl Execution {
+    /// Counts ordered and concurrent pairs of events.
+    ///
+    /// With consistent clocks, an event's entries give the number of its predecessors at each host. With inconsistent
+    /// clocks, all pairs are compared, unless there are more than [`PAIRS_EVENTS_MAX`] events: then the entries are
+    /// used anyway.
+    pub fn pairs(&self) -> PairCounts {
+        let pair_count = |n: u64| n * n.saturating_sub(1) / 2;
+        let total = pair_count(self.events.len() as u64);
+        if self.clocks == ClockKind::Lamport {
+            return self.count_lamport_pairs(total, pair_count);
+        }
+        let happens_before = if self.impossible.is_empty() || self.events.len() > PAIRS_EVENTS_MAX {
+            self.count_ordered_by_entries().min(total)
+        } else {
+            self.count_ordered_by_comparison()
+        };
+        if self.clocks == ClockKind::Inferred {
+            return PairCounts { happens_before, concurrent: 0, open: total - happens_before };
+        }
+        PairCounts { happens_before, concurrent: total - happens_before, open: 0 }
+    }
+
+    /// Events of one host are ordered. Events of different hosts with equal clocks are concurrent.
+    fn count_lamport_pairs(&self, total: u64, pair_count: impl Fn(u64) -> u64) -> PairCounts {
+        let happens_before = self.by_host().iter().map(|list| pair_count(list.len() as u64)).sum::<u64>();
+        let mut stamps: Vec<LamportStamp> = self
+            .lamport
+            .iter()
+            .zip(&self.events)
+            .map(|(value, event)| LamportStamp { clock: *value, host: event.host })
+            .collect();
+        stamps.sort_unstable();
+        let concurrent_pairs = |stamps: &[LamportStamp]| {
+            let own = stamps.chunk_by(|a, b| a == b).map(|same| pair_count(same.len() as u64)).sum::<u64>();
+            pair_count(stamps.len() as u64) - own
+        };
+        let concurrent = stamps.chunk_by(|a, b| a.clock == b.clock).map(concurrent_pairs).sum::<u64>();
+        PairCounts { happens_before, concurrent, open: total - happens_before - concurrent }
+    }
+
+    /// The relation between two events, as far as the clocks determine it.
+    pub fn relation(&self, one: u32, other: u32) -> Relation {
+        if self.is_before(one, other) {
+            return Relation::Before;
+        }
+        if self.is_before(other, one) {
+            return Relation::After;
+        }
+        let stamp = |n: u32| self.lamport.get(n as usize);
+        match stamp(one).cmp(&stamp(other)) {
+            _ if self.clocks == ClockKind::Inferred => Relation::Unknown,
+            _ if self.clocks != ClockKind::Lamport => Relation::Concurrent,
+            std::cmp::Ordering::Less => Relation::NotAfter,
+            std::cmp::Ordering::Equal => Relation::Concurrent,
+            std::cmp::Ordering::Greater => Relation::NotBefore,
+        }
+    }
+
+    /// Whether `one` happened before `other`: by log order on the same host, otherwise by the clock of `other`.
+    pub fn is_before(&self, one: u32, other: u32) -> bool {
+        let (a, b) = (&self.events[one as usize], &self.events[other as usize]);
+        if a.host == b.host { one < other } else { a.own_entry() > 0 && a.own_entry() <= b.entry(a.host) }
+    }
+
+    fn count_ordered_by_entries(&self) -> u64 {
+        let own: Vec<Vec<u64>> = self
+            .by_host()
+            .into_iter()
+            .map(|list| {
+                let mut own: Vec<u64> = list.into_iter().map(|n| self.events[n as usize].own_entry()).collect();
+                own.sort_unstable();
+                own
+            })
+            .collect();
+        let predecessor_count = |event: &LogEvent| {
+            let known = event.clock.iter().map(|(host, entry)| own[host as usize].partition_point(|own| *own <= entry));
+            // Exclude the event itself.
+            known.sum::<usize>().saturating_sub(1) as u64
+        };
+        self.events.iter().map(predecessor_count).sum()
+    }
+
+    fn count_ordered_by_comparison(&self) -> u64 {
+        let mut pairs = 0;
+        for (n, a) in self.events.iter().enumerate() {
+            for b in &self.events[n + 1..] {
+                // Events of one host are always ordered, whatever their clocks.
+                pairs += u64::from(a.host == b.host || is_clock_at_most(a, b) != is_clock_at_most(b, a));
+            }
+        }
+        pairs
+    }
+}
+
+/// Whether each entry of one clock is at most that of another.
+fn is_clock_at_most(one: &LogEvent, other: &LogEvent) -> bool {
+    one.clock.iter().all(|(host, entry)| entry <= other.entry(host))
+}

@@ -1,0 +1,314 @@
+//! Parses memory traces: one access per line, `cpu r|w hexaddress`.
+//!
+//! The variants used by teaching simulators are accepted too:
+//! - `P0`, `cpu0` or `core0` for processor 0;
+//! - Dinero's labels (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and 4 an [`DineroEscape`];
+//! - the labels of Valgrind's lackey: `I`, `L`, `S`, and `M` for a read followed by a write;
+//! - lines without a processor, `label hexaddress`, in which anything after the address is ignored;
+//! - commas as separators, and a header row;
+//! - decimal addresses with [`TraceReader::decimal`], where a `0x` prefix still means hexadecimal;
+//! - comments that start with `#`, `//` or `;`.
+
+mod line;
+
+use lightcone_coherence::{Access, DineroEscape, parse_hex_address};
+use line::{AccessLabel, is_header, parse_decimal_address, parse_processor, split_words};
+
+/// Maximum number of lines buffered while they fit both kinds of [`ColumnFormat`].
+const AMBIGUOUS_LINES_MAX: usize = 1_000;
+
+const BYTE_ORDER_MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
+
+/// Maximum line length, which bounds the read buffer.
+pub const LINE_BYTES_MAX: usize = 1_000;
+
+/// The columns of a trace. `0 1 4` fits both kinds, so the first line that fits only one decides for the whole file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ColumnFormat {
+    /// Processor, label and address.
+    WithProcessor,
+    /// Label and address. All accesses belong to this processor.
+    SingleProcessor(usize),
+}
+
+/// A line that could not be parsed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TraceLineError {
+    /// Its number, counted from 1.
+    pub number: u64,
+    /// The error message.
+    pub what: String,
+}
+
+/// Reads a trace piece by piece.
+#[derive(Clone, Debug)]
+pub struct TraceReader {
+    processors: usize,
+    columns: Option<ColumnFormat>,
+    /// Lines that wait until the columns are known, with their numbers.
+    ambiguous_lines: Vec<(u64, String)>,
+    decimal: bool,
+    /// Number of lines read so far.
+    lines_read: u64,
+    /// Whether a line had Dinero's label 2.
+    pub(super) has_fetch_label: bool,
+}
+
+impl TraceReader {
+    pub fn new(processors: usize) -> TraceReader {
+        TraceReader {
+            processors,
+            columns: None,
+            ambiguous_lines: Vec::new(),
+            decimal: false,
+            lines_read: 0,
+            has_fetch_label: false,
+        }
+    }
+
+    /// Reads a file without a processor column as the accesses of `processor`. Panics if that is out of range.
+    pub fn for_processor(self, processor: usize) -> TraceReader {
+        assert!(
+            processor < self.processors,
+            "processor {processor} is not among the {} of this trace",
+            self.processors
+        );
+        TraceReader { columns: Some(ColumnFormat::SingleProcessor(processor)), ..self }
+    }
+
+    /// Sets whether addresses are decimal.
+    pub fn decimal(self, decimal: bool) -> TraceReader {
+        TraceReader { decimal, ..self }
+    }
+
+    /// Whether a text starts with an access by one of this reader's processors.
+    pub fn recognises(self, head: &str) -> bool {
+        // Text after the address is ignored, so a log such as `1 A {"A":1} starts` would pass.
+        let has_clock = |line: &str| split_words(line).iter().any(|word| word.starts_with(['{', '[', '(']));
+        let has_prose = |line: &str| {
+            split_words(line)
+                .iter()
+                .skip(1)
+                .any(|word| word.len() > 1 && parse_hex_address(word).is_none() && AccessLabel::parse(word).is_none())
+        };
+        let mut lines = head.lines().filter(|line| !split_words(line).is_empty() && !is_header(&split_words(line)));
+        let Some(first) = lines.next() else { return false };
+        let is_short = |line: &str| split_words(line).get(1).is_none_or(|address| address.len() < 3);
+        let is_log = has_clock(first)
+            || std::iter::once(first).chain(lines.take(3)).all(|line| has_prose(line) && is_short(line));
+        !is_log
+            && [self.clone().for_processor(0), self]
+                .iter_mut()
+                .any(|reader| reader.end(first.as_bytes(), |_| ()).is_ok())
+    }
+
+    /// Whether the lines read so far do not name their processor.
+    pub(super) fn is_single_processor(&self) -> bool {
+        matches!(self.columns, Some(ColumnFormat::SingleProcessor(_)))
+    }
+
+    /// Parses the complete lines in `chunk` and calls `on_access` for every access, stopping at the first invalid line.
+    /// Returns the number of bytes consumed. The caller must prepend the rest to the next piece.
+    pub fn read(&mut self, chunk: &[u8], mut on_access: impl FnMut(Access)) -> Result<usize, TraceLineError> {
+        let mut start =
+            if self.lines_read == 0 && chunk.starts_with(&BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len() } else { 0 };
+        while start < chunk.len() {
+            let fast_path = if self.columns == Some(ColumnFormat::WithProcessor) && !self.decimal {
+                parse_line_fast(&chunk[start..])
+            } else {
+                None
+            };
+            let Some((access, length)) = fast_path.filter(|(a, _)| a.processor < self.processors) else {
+                // Slow path for other formats, errors and incomplete lines.
+                let Some(length) = chunk[start..].iter().position(|b| *b == b'\n') else {
+                    return self.check_line_length(start, &chunk[start..]);
+                };
+                self.parse_line(&chunk[start..start + length], &mut on_access)?;
+                start += length + 1;
+                continue;
+            };
+            self.lines_read += 1;
+            on_access(access);
+            start += length;
+        }
+        Ok(start)
+    }
+
+    /// Finishes the trace. `rest` is the unterminated last line, if any.
+    pub fn end(&mut self, rest: &[u8], mut on_access: impl FnMut(Access)) -> Result<(), TraceLineError> {
+        if !rest.is_empty() {
+            self.parse_line(rest, &mut on_access)?;
+        }
+        self.resolve_columns(ColumnFormat::WithProcessor, &mut on_access)
+    }
+
+    fn check_line_length(&self, start: usize, rest: &[u8]) -> Result<usize, TraceLineError> {
+        if rest.len() > LINE_BYTES_MAX {
+            let message = format!("a trace line can be at most {LINE_BYTES_MAX} bytes long");
+            return Err(TraceLineError { number: self.lines_read + 1, what: message });
+        }
+        Ok(start)
+    }
+
+    fn parse_line(&mut self, line: &[u8], on_access: &mut dyn FnMut(Access)) -> Result<(), TraceLineError> {
+        self.check_line_length(0, line)?;
+        self.lines_read += 1;
+        let number = self.lines_read;
+        let text = std::str::from_utf8(line)
+            .map_err(|_| TraceLineError { number, what: "this line is not valid UTF-8".into() })?;
+        let words = split_words(text);
+        if words.is_empty() {
+            return Ok(());
+        }
+        if is_header(&words) {
+            // A table that names its processors is not a Dinero file, whatever its rows look like.
+            let is_processor =
+                |word: &&str| ["cpu", "core", "proc"].iter().any(|name| word.to_ascii_lowercase().starts_with(name));
+            return if words.iter().any(is_processor) {
+                self.resolve_columns(ColumnFormat::WithProcessor, on_access)
+            } else {
+                Ok(())
+            };
+        }
+        if self.columns.is_none() {
+            let Some(columns) = self.detect_columns(&words) else {
+                self.ambiguous_lines.push((number, text.into()));
+                return Ok(());
+            };
+            self.resolve_columns(columns, on_access)?;
+        }
+        self.parse_accesses(&words, on_access).map_err(|message| TraceLineError { number, what: message })
+    }
+
+    /// The columns that a line implies, or `None` if both kinds are possible.
+    fn detect_columns(&self, words: &[&str]) -> Option<ColumnFormat> {
+        match words {
+            [label, address, rest @ ..]
+                if AccessLabel::parse(label).is_some() && parse_hex_address(address).is_some() =>
+            {
+                // After ambiguous lines, `1 0` may also be a line that was cut off.
+                let is_ambiguous = parse_processor(label).is_some()
+                    && (AccessLabel::parse(address).is_some() || address.len() == 1 && self.processors > 1)
+                    && rest.first().map_or(!self.ambiguous_lines.is_empty() && self.processors > 1, |third| {
+                        parse_hex_address(third).is_some()
+                    });
+                if is_ambiguous {
+                    (self.ambiguous_lines.len() == AMBIGUOUS_LINES_MAX).then_some(ColumnFormat::WithProcessor)
+                } else {
+                    Some(ColumnFormat::SingleProcessor(0))
+                }
+            }
+            _ => Some(ColumnFormat::WithProcessor),
+        }
+    }
+
+    /// Sets the columns unless they are known, and reads the lines that waited for them.
+    fn resolve_columns(
+        &mut self,
+        columns: ColumnFormat,
+        on_access: &mut dyn FnMut(Access),
+    ) -> Result<(), TraceLineError> {
+        self.columns.get_or_insert(columns);
+        let lines = std::mem::take(&mut self.ambiguous_lines);
+        lines.into_iter().try_for_each(|(number, text)| {
+            self.parse_accesses(&split_words(&text), on_access)
+                .map_err(|message| TraceLineError { number, what: message })
+        })
+    }
+
+    fn parse_accesses(&mut self, words: &[&str], on_access: &mut dyn FnMut(Access)) -> Result<(), String> {
+        let (processor, label, address) = match (self.columns, words) {
+            // With a single processor, each line may name it or not.
+            (_, [label, address] | ["0", label @ ("r" | "w" | "R" | "W"), address]) if self.processors == 1 => {
+                (0, label, address)
+            }
+            (Some(ColumnFormat::SingleProcessor(processor)), [label, address, ..]) => (processor, label, address),
+            (Some(ColumnFormat::SingleProcessor(_)), _) => return Err("expected `r|w hexaddress`, found 1 word".into()),
+            (_, [processor, label, address]) => match parse_processor(processor).filter(|n| *n < self.processors) {
+                Some(number) => (number, label, address),
+                None => {
+                    return Err(format!("expected a processor from 0 to {}, found {processor:?}", self.processors - 1));
+                }
+            },
+            (_, [_]) => return Err("expected `cpu r|w hexaddress`, found 1 word".into()),
+            _ => return Err(format!("expected `cpu r|w hexaddress`, found {} words", words.len())),
+        };
+        self.has_fetch_label |= *label == "2";
+        let label = AccessLabel::parse(label).ok_or_else(|| {
+            let labels = if label.bytes().all(|b| b.is_ascii_digit()) { ", or a label from 0 to 4" } else { "" };
+            format!("expected r or w{labels}, found {label:?}")
+        })?;
+        let (base, parsed) = if self.decimal {
+            ("decimal", parse_decimal_address(address))
+        } else {
+            ("hexadecimal", parse_hex_address(address))
+        };
+        let address =
+            parsed.ok_or_else(|| format!("expected a {base} address of at most 64 bits, found {address:?}"))?;
+        let read = Access { processor, write: false, address, escape: None };
+        match label {
+            AccessLabel::Read => on_access(read),
+            AccessLabel::Write => on_access(Access { write: true, ..read }),
+            AccessLabel::Modify => [read, Access { write: true, ..read }].into_iter().for_each(on_access),
+            AccessLabel::Misc => on_access(Access { escape: Some(DineroEscape::Misc), ..read }),
+            AccessLabel::Flush => on_access(Access { escape: Some(DineroEscape::Flush), ..read }),
+        }
+        Ok(())
+    }
+}
+
+/// Fast path for a line in the usual form, `1 w 7fff0040`. Returns the access and the length including the newline.
+#[inline]
+fn parse_line_fast(text: &[u8]) -> Option<(Access, usize)> {
+    let digit = |b: u8| b.wrapping_sub(b'0');
+    let mut offset = 0;
+    let mut processor = 0;
+    while let Some(d) = text.get(offset).map(|b| digit(*b)).filter(|d| *d < 10) {
+        processor = processor * 10 + usize::from(d);
+        offset += 1;
+        if offset > 4 {
+            return None;
+        }
+    }
+    let write = match text.get(offset..offset + 3)? {
+        b" r " if offset > 0 => false,
+        b" w " if offset > 0 => true,
+        _ => return None,
+    };
+    offset += 3;
+    if text.get(offset..offset + 2) == Some(b"0x") {
+        offset += 2;
+    }
+    let address_start = offset;
+    let mut address = 0u64;
+    loop {
+        let nibble = HEX_DIGIT_VALUES[usize::from(*text.get(offset)?)];
+        if nibble > 15 {
+            break;
+        }
+        address = address << 4 | u64::from(nibble);
+        offset += 1;
+    }
+    // Leave addresses of more than 16 digits to the slow path: they may have leading zeros.
+    if text[offset] != b'\n' || offset == address_start || offset - address_start > 16 {
+        return None;
+    }
+    Some((Access { processor, write, address, escape: None }, offset + 1))
+}
+
+/// The value of each byte as a hexadecimal digit; 16 for other bytes.
+static HEX_DIGIT_VALUES: [u8; 256] = {
+    let mut table = [16; 256];
+    let mut byte = 0;
+    while byte < 256 {
+        let b = byte as u8;
+        table[byte] = match b {
+            b'0'..=b'9' => b - b'0',
+            b'a'..=b'f' => b - b'a' + 10,
+            b'A'..=b'F' => b - b'A' + 10,
+            _ => 16,
+        };
+        byte += 1;
+    }
+    table
+};

@@ -1,0 +1,12 @@
+//! Text decoding, JSON, randomness, clocks and containers.
+
+mod clock;
+mod decode;
+mod format;
+mod inline_string;
+mod json;
+mod json_humanize;
+mod json_repair;
+mod random;
+mod shared_vec;
+mod table;

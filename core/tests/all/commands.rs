@@ -1,0 +1,4 @@
+//! Console lines and HTTP requests.
+
+mod console;
+mod http;

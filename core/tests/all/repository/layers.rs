@@ -1,0 +1,40 @@
+//! The rules on dependencies that crate boundaries cannot enforce.
+
+use super::sources::{ALL, code, sources};
+
+#[test]
+fn nothing_outside_the_labs_knows_a_lab() {
+    let ids = lightcone_core::labs::native_lab_ids();
+    assert!(!ids.is_empty());
+    let mut found = Vec::new();
+    for (name, text) in sources(&ALL) {
+        let own = name.starts_with("core/labs/") || name.ends_with("/tests.rs");
+        // There, "mesi" names a coherence protocol.
+        if own || name == "cli/src/commands/memory_trace.rs" {
+            continue;
+        }
+        for (number, line) in code(&text) {
+            // In histories, "queue" is the data type, and in PlantUML a kind of participant.
+            let has_other_queue = name.starts_with("core/consistency/") || name.ends_with("notation/arrows.rs");
+            for id in ids.iter().filter(|id| **id != "queue" || !has_other_queue) {
+                if line.contains(&format!("\"{id}\"")) {
+                    found.push(format!("{name}:{number} mentions {id}"));
+                }
+            }
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn lower_layers_of_the_page_do_not_use_higher_ones() {
+    assert_eq!(uses(&sources(&["web/src/platform"]), &["crate::ui"]), [""; 0]);
+    assert!(!uses(&sources(&["web/src/ui"]), &["crate::ui"]).is_empty());
+}
+
+/// The lines of code that contain one of the texts.
+fn uses(files: &[(String, String)], texts: &[&str]) -> Vec<String> {
+    let lines = files.iter().flat_map(|(name, text)| code(text).map(move |(number, line)| (name, number, line)));
+    let found = lines.filter(|(.., line)| texts.iter().any(|text| line.contains(text)));
+    found.map(|(name, number, line)| format!("{name}:{number}: {line}")).collect()
+}

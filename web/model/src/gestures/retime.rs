@@ -1,0 +1,168 @@
+//! Drags a message's arrowhead to change when it arrives.
+
+use crate::command::{Command, MenuTarget};
+use crate::session::Session;
+use lightcone_diagram::Axis;
+use lightcone_diagram::scene::{ArrowHitbox, Point, Scene};
+use lightcone_figures::geometry::distance;
+use lightcone_trace::{Action, MessageChange, MessageSelector};
+
+/// Hit radius of an arrowhead, in pixels.
+const HIT_RADIUS_PX: f32 = 13.0;
+const TOUCH_HIT_RADIUS_PX: f32 = 24.0;
+/// Minimum time until arrival.
+const MIN_ARRIVAL_DELAY_US: f64 = 1.0;
+
+/// The arrow of a message in flight.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct InFlightArrow {
+    pub message: u32,
+    pub copy: u16,
+    /// The arrow runs from `from` to `end`, and will arrive at `goal`.
+    pub from: Point,
+    pub tip: Point,
+    pub destination: Point,
+    pub arrive_us: u64,
+}
+
+/// Start and length of the time axis, in pixels.
+pub type AxisExtent = (f32, f32);
+
+/// Converts a position in the window, from 0 to 1, to pixels.
+pub fn fraction_to_px(extent: AxisExtent, fraction: f64) -> f32 {
+    extent.0 + (fraction * f64::from(extent.1)) as f32
+}
+
+/// Converts a time to pixels; `None` on the logical axis, where messages cannot be dragged.
+pub fn time_to_px(s: &Session, extent: AxisExtent, us: f64) -> Option<f32> {
+    (s.axis() != Axis::Logical).then(|| fraction_to_px(extent, s.fraction_of_time(us)))
+}
+
+/// Converts pixels to microseconds.
+pub fn px_to_us(s: &Session, extent: AxisExtent, along: f32) -> f64 {
+    s.time_at_fraction(f64::from((along - extent.0) / extent.1.max(1.0)))
+}
+
+/// The arrival time for a position, always after the cursor.
+pub fn arrival_time_at(s: &Session, extent: AxisExtent, along: f32) -> f64 {
+    px_to_us(s, extent, along).max(s.view_us() + MIN_ARRIVAL_DELAY_US)
+}
+
+/// The draggable messages.
+pub fn in_flight_arrows(s: &Session, scene: &Scene) -> Vec<InFlightArrow> {
+    let flights = &s.frame().in_flight;
+    let arrow = |a: &ArrowHitbox| {
+        let flight = flights.iter().find(|f| f.carries(a.message) && f.copy == a.copy)?;
+        let along = time_to_px(s, scene.plot_span(), flight.arrive_us as f64)?.max(scene.along(a.to).0);
+        let destination = scene.along((along, scene.lanes[usize::from(flight.to)]));
+        let (message, copy) = (a.message, a.copy);
+        Some(InFlightArrow { message, copy, from: a.from, tip: a.to, destination, arrive_us: flight.arrive_us })
+    };
+    scene.arrows.iter().filter(|a| a.in_flight && !a.link).filter_map(arrow).collect()
+}
+
+impl InFlightArrow {
+    /// Whether a point is near the remaining path.
+    pub fn is_near(&self, at: Point) -> bool {
+        let (dx, dy) = (self.destination.0 - self.tip.0, self.destination.1 - self.tip.1);
+        let fraction = ((at.0 - self.tip.0) * dx + (at.1 - self.tip.1) * dy) / (dx * dx + dy * dy).max(0.001);
+        let fraction = fraction.clamp(0.0, 1.0);
+        distance(at, (self.tip.0 + dx * fraction, self.tip.1 + dy * fraction)) <= HIT_RADIUS_PX
+    }
+}
+
+/// The visible messages that are no longer in flight, in send order.
+pub fn visible_past_messages(scene: &Scene) -> Vec<MenuTarget> {
+    let is_visible = |a: &&ArrowHitbox| scene.plot.is_some_and(|plot| plot.contains(a.to) || plot.contains(a.from));
+    let done = scene.arrows.iter().filter(|a| !a.link && !a.in_flight).filter(is_visible);
+    let mut all: Vec<(u32, u16)> = done.map(|a| (a.message, a.copy)).collect();
+    all.sort_unstable();
+    all.dedup();
+    all.into_iter().map(|(message, copy)| MenuTarget::Message(message, copy)).collect()
+}
+
+/// The position of a lane or message.
+pub fn target_position(scene: &Scene, arrows: &[InFlightArrow], target: MenuTarget) -> Option<Point> {
+    match target {
+        MenuTarget::Node(node) => Some(scene.along((scene.plot_span().0, *scene.lanes.get(usize::from(node))?))),
+        MenuTarget::Message(id, copy) => {
+            let arrow = arrows.iter().find(|h| (h.message, h.copy) == (id, copy)).map(|h| h.tip);
+            let line = || scene.arrows.iter().find(|a| !a.link && (a.message, a.copy) == (id, copy));
+            arrow.or_else(|| line().map(|a| ((a.from.0 + a.to.0) / 2.0, (a.from.1 + a.to.1) / 2.0)))
+        }
+        MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => None,
+    }
+}
+
+/// The message whose arrowhead is at a point. For the `hovered` message, its handle also counts.
+pub fn arrowhead_at(
+    arrows: &[InFlightArrow],
+    hovered: Option<(u32, u16)>,
+    at: Point,
+    touch: bool,
+) -> Option<InFlightArrow> {
+    let reach = if touch { TOUCH_HIT_RADIUS_PX } else { HIT_RADIUS_PX };
+    let distance_to = |h: &InFlightArrow| {
+        let handle = if hovered == Some((h.message, h.copy)) { distance(h.destination, at) } else { f32::MAX };
+        distance(h.tip, at).min(handle)
+    };
+    arrows
+        .iter()
+        .copied()
+        .map(|h| (distance_to(&h), h))
+        .filter(|(d, _)| *d <= reach)
+        .min_by(|a, b| a.0.total_cmp(&b.0))
+        .map(|h| h.1)
+}
+
+/// The action that sets a message's arrival time.
+pub fn retime_command(s: &Session, arrow: &InFlightArrow, arrive_us: f64) -> Command {
+    let delay_us = (arrive_us - s.view_us()).max(MIN_ARRIVAL_DELAY_US).round() as u64;
+    let several = s.frame().in_flight.iter().filter(|f| f.carries(arrow.message)).count() > 1;
+    let selector =
+        if several { MessageSelector::Copy(arrow.message, arrow.copy) } else { MessageSelector::Id(arrow.message) };
+    Command::Action(Action::Message { which: selector, surgery: MessageChange::DeliverIn(delay_us) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::default_session;
+
+    #[test]
+    fn an_arrow_is_grabbed_at_its_tip_or_at_its_handle_if_that_is_shown() {
+        let arrow = InFlightArrow {
+            message: 3,
+            copy: 1,
+            from: (0.0, 0.0),
+            tip: (50.0, 50.0),
+            destination: (100.0, 100.0),
+            arrive_us: 9,
+        };
+        assert_eq!(arrowhead_at(&[arrow], None, (55.0, 52.0), false), Some(arrow));
+        assert_eq!(arrowhead_at(&[arrow], None, (99.0, 99.0), false), None);
+        assert_eq!(arrowhead_at(&[arrow], Some((3, 1)), (99.0, 99.0), false), Some(arrow));
+        assert_eq!(arrowhead_at(&[arrow], Some((3, 2)), (99.0, 99.0), false), None);
+        assert_eq!(arrowhead_at(&[arrow], Some((3, 1)), (75.0, 90.0), false), None);
+    }
+
+    #[test]
+    fn an_arrowhead_dragged_into_the_past_arrives_as_soon_as_possible() {
+        let mut s = default_session();
+        s.seek_time(20_000.0);
+        let plot = (100.0, 500.0);
+        s.apply_view_settings(&vec![("a".into(), "time".into()), ("w".into(), "0,50000".into())]);
+        assert!((arrival_time_at(&s, plot, 400.0) - 30_000.0).abs() < 0.1);
+        assert_eq!(arrival_time_at(&s, plot, 120.0), 20_001.0);
+        let arrow = InFlightArrow {
+            message: 0,
+            copy: 1,
+            from: (0.0, 0.0),
+            tip: (0.0, 0.0),
+            destination: (0.0, 0.0),
+            arrive_us: 1,
+        };
+        let expected = Action::Message { which: MessageSelector::Id(0), surgery: MessageChange::DeliverIn(10_000) };
+        assert_eq!(retime_command(&s, &arrow, arrival_time_at(&s, plot, 400.0)), Command::Action(expected));
+    }
+}
