@@ -5,7 +5,8 @@
 
 mod packages;
 
-use crate::process::Failure;
+use crate::files;
+use crate::process::{Failure, refuse_arguments};
 use packages::Package;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -23,11 +24,9 @@ const MIT: &str = include_str!("../../LICENSE-MIT");
 const APACHE: &str = include_str!("../../LICENSE-APACHE");
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
-    if let Some(arg) = args.first() {
-        return Err(Failure::Usage(format!("unknown argument `{arg}` for licences")));
-    }
+    refuse_arguments("licences", args)?;
     let packages = packages::all(root)?;
-    std::fs::write(root.join(OUTPUT), render(&packages)?).map_err(|e| format!("cannot write {OUTPUT}: {e}"))?;
+    files::write(&root.join(OUTPUT), render(&packages)?)?;
     println!("Wrote the licences of {} packages to {OUTPUT}.", packages.len());
     Ok(ExitCode::SUCCESS)
 }
