@@ -34,6 +34,8 @@ for (const [name, take] of Object.entries(STORAGES)) {
     await start(page, '#lab=vector-clocks&scenario=crash');
     await halt(page);
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
+    // The crash plays on to its result, whose notice would replace that of the link.
+    await expect(page.locator('.notice')).toContainText('Result at');
     const before = await page.evaluate(() => window.lightcone.scenario());
     // Share updates the URL without the usual delay.
     await headerCommand(page, 'Copy link');
