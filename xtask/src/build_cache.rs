@@ -5,6 +5,7 @@
 
 use crate::files::{self, fingerprint};
 use crate::process::command_line;
+use crate::python::refcount_patch;
 use crate::tools::install;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -22,7 +23,7 @@ const HASH_DIGITS: usize = 16;
 const PATCHED_PACKAGES: [&str; 2] = ["unicode_names2@", "rustpython-common"];
 /// Cargo judges those by their files' times, which say nothing about a copy, so their sources name the cache.
 const PATCHES: [&[u8]; 2] =
-    [include_bytes!("../../core/python/unicode-names/src/lib.rs"), include_bytes!("python/refcount_patch.rs")];
+    [include_bytes!("../../core/python/unicode-names/src/lib.rs"), refcount_patch::NEW_LINE.as_bytes()];
 
 /// What Cargo has reported.
 pub(crate) struct Build {
@@ -32,7 +33,11 @@ pub(crate) struct Build {
 
 /// Runs a build that prints JSON messages. `profile` is the name of its folder in `target`.
 pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build {
-    let name = format!("crates-{profile}-{}", fingerprint(&PATCHES));
+    // `--full` changes the profile, and must not replace the crates of other runs.
+    let args = cargo.get_args().map(|arg| arg.as_encoded_bytes());
+    let settings = args.filter(|arg| arg.starts_with(b"--config"));
+    let key = fingerprint(&Vec::from_iter(settings.chain(PATCHES)));
+    let name = format!("crates-{profile}-{key}");
     let cached = install::cache_folder().map(|cache| cache.join(&name)).ok();
     // A copy must not be mixed with other builds of the same crates.
     if let Some(cached) = cached.as_ref().filter(|cached| cached.is_dir() && !target.join(profile).exists()) {

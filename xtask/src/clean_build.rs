@@ -9,7 +9,7 @@ use std::process::Command;
 /// No other build may use this folder, because cargo does not rebuild RustPython when the environment changes.
 pub(crate) const TARGET_FOLDER: &str = "target/clean";
 /// The variables that compilers need.
-const VARIABLES: &str = "PATH HOME CARGO_HOME RUSTUP_HOME RUSTUP_TOOLCHAIN TMPDIR SDKROOT DEVELOPER_DIR USERPROFILE \
+pub(crate) const VARIABLES: &str = "PATH HOME CARGO_HOME RUSTUP_HOME RUSTUP_TOOLCHAIN TMPDIR SDKROOT DEVELOPER_DIR USERPROFILE \
     SystemRoot SystemDrive TEMP TMP PATHEXT ProgramData ProgramFiles ProgramFiles(x86) LIB INCLUDE";
 
 /// A cargo command with these arguments and flags for rustc.

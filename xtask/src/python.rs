@@ -2,9 +2,9 @@
 
 mod file_name;
 mod loop_hook;
-mod refcount_patch;
+pub(crate) mod refcount_patch;
 
-use crate::clean_build::{self, clean_cargo};
+use crate::clean_build::{self, VARIABLES, clean_cargo};
 use crate::process::{Failure, command, output};
 use crate::tools::{self, WASM_TARGET, install};
 use crate::{build_cache, files};
@@ -51,15 +51,22 @@ pub(crate) fn build(root: &Path) -> Result<Interpreter, String> {
     let name = file_name(root)?;
     // The name leaves out the compiler and its settings, which do not change the interpreter's behaviour.
     let compiler = output(&mut command(root, "rustc", &["--version"])).unwrap_or_default();
-    let profiles = files::read(&root.join("Cargo.toml"))?;
-    let flags = [include_str!("python.rs"), include_str!("clean_build.rs")].concat();
-    let key = files::fingerprint(&[name.as_bytes(), compiler.as_bytes(), &profiles, flags.as_bytes()]);
+    let profile = profile_settings(&files::read_text(&root.join("Cargo.toml"))?);
+    let settings = format!("{name} {compiler} {profile} {FLAGS:?} {:?} {VARIABLES}", clean_build::path_flags());
+    let key = files::fingerprint(&[settings.as_bytes()]);
     let folder = format!("python-{key}");
     let cached = install::cache_folder()?.join(&folder).join(&name);
     if !cached.is_file() {
         install::install(&folder, |to| files::write(&to.join(&name), compile(root)?))?;
     }
     Ok(Interpreter { name, module: files::read(&cached)? })
+}
+
+/// The interpreter's profile and the one that it inherits, without comments.
+fn profile_settings(manifest: &str) -> String {
+    let is_used = |table: &&str| table.starts_with(PROFILE) || table.starts_with("release");
+    let lines = manifest.split("\n[profile.").filter(is_used).flat_map(str::lines);
+    lines.filter(|line| !line.starts_with('#')).collect()
 }
 
 /// wasm-opt is left out: it makes the compressed file at most 2% smaller, and `-Oz` makes it larger.
@@ -105,6 +112,18 @@ impl Interpreter {
 mod tests {
     use super::*;
     use crate::wasm_binary::{CUSTOM_SECTION, HEADER, push_sized};
+
+    #[test]
+    fn only_its_own_profiles_rebuild_the_interpreter() {
+        let manifest = include_str!("../../Cargo.toml");
+        for (table, line, rebuilds) in
+            [("python", "a = 1", true), ("release", "a = 1", true), ("python", "# a", false), ("web", "a = 1", false)]
+        {
+            let heading = format!("[profile.{table}]");
+            let changed = manifest.replace(&heading, &format!("{heading}\n{line}"));
+            assert_eq!(profile_settings(&changed) != profile_settings(manifest), rebuilds, "{table}: {line}");
+        }
+    }
 
     #[test]
     fn only_the_code_counts_towards_chromiums_limit() {

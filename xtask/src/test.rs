@@ -214,7 +214,8 @@ impl Suite<'_> {
             println!("Tested only what the change affects (--quick): {}.", names.join(", "));
         } else if self.options.depth == Depth::Normal {
             let others = Stage::ALL.into_iter().filter(|stage| !self.options.stages.contains(stage)).map(Stage::name);
-            println!("Not run: the slow tests of --full, and the stages {}.", Vec::from_iter(others).join(", "));
+            let omitted = others.chain(["the slow tests of --full".into()]);
+            println!("Not run: {}.", Vec::from_iter(omitted).join(", "));
         }
         if self.options.without_browser {
             println!("Skipped the browser tests (--without-browser).");

@@ -15,7 +15,7 @@ const PACKAGE: &str = "rustpython-common";
 const PATCHED_FOLDER: &str = "target/clean/rustpython-common";
 const FILE: &str = "src/refcount.rs";
 const OLD_LINE: &str = "const WEAK_WIDTH: u32 = TOTAL_COUNT_WIDTH / 2;";
-const NEW_LINE: &str = "const WEAK_WIDTH: u32 = 1;";
+pub(crate) const NEW_LINE: &str = "const WEAK_WIDTH: u32 = 1;";
 
 /// Makes a patched copy of the package, and returns the option that makes cargo use it. Unlike `[patch]`, a path override
 /// leaves `Cargo.lock` alone.
