@@ -69,7 +69,7 @@ fn in_parallel<A, B: Send>(
 pub(crate) fn copy_guides(root: &Path, site: &Path) -> Result<(), String> {
     let names = files::names(&root.join("guides"))?;
     let ids = names.iter().filter_map(|name| name.strip_suffix(".md"));
-    for id in ids.filter(|id| !id.contains('/') && *id != "glossary") {
+    for id in ids.filter(|id| *id != "glossary") {
         files::copy(&root.join(format!("guides/{id}.md")), &site.join(format!("guides/{id}.txt")))?;
     }
     Ok(())

@@ -9,7 +9,8 @@ use std::path::Path;
 /// The crate that lists the labs. Those above it meet a lab only by its id.
 const REGISTRY: &str = "lightcone-labs";
 /// Paths outside any crate, with the crate that includes or tests them.
-const OWNERS: [(&str, &str); 6] = [
+const OWNERS: [(&str, &str); 7] = [
+    ("guides/", "lightcone-guides"),
     ("programs/", "lightcone-program"),
     ("static/generated/", "lightcone-model"),
     ("docs/", "lightcone"),
@@ -144,7 +145,7 @@ mod tests {
 
     #[test]
     fn another_crate_affects_everything_above_it() {
-        let affected = change("core/log-import/src/read.rs").affected;
+        let affected = change("core/import/logs/src/read.rs").affected;
         assert!(["lightcone-core", "lightcone-model", "lightcone"].iter().all(|name| affected.contains(*name)));
         assert!(!affected.contains("lightcone-engine") && !affected.contains("lightcone-zk-lock"), "{affected:?}");
         assert!(change("core/labs/common/src/lib.rs").affected.contains("lightcone-core"));

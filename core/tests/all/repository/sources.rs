@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 /// The source folders of all workspace members.
-pub(crate) const ALL: [&str; 7] =
-    ["core", "cli/src", "web/src", "web/model/src", "guides/src", "xtask/src", "examples/token-ring/src"];
+pub(crate) const ALL: [&str; 6] =
+    ["core", "cli/src", "web/src", "web/model/src", "xtask/src", "examples/token-ring/src"];
 
 /// The project's folder.
 pub(crate) fn root() -> PathBuf {
