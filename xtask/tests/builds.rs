@@ -131,7 +131,7 @@ fn the_interpreter_is_compiled_again_only_if_its_sources_or_settings_change() {
     let project = Project::new("interpreter-cache", &format!("echo >> builds.txt\n{BUILD_INTERPRETER}"));
     for (changed, builds) in [("", 1), ("guides/tour.md", 1), ("core/python/lib.rs", 2), ("Cargo.toml", 3)] {
         if !changed.is_empty() {
-            project.write(changed, "a change");
+            project.write(changed, "\n[profile.python]\na = 'change'");
         }
         project.succeed(&["python", "site"]);
         assert_eq!(project.read("builds.txt").len(), builds, "{changed}");
